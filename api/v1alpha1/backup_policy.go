@@ -12,7 +12,11 @@ func (s *StoreSpec) Location() backup.Location {
 	case s == nil:
 	case s.S3 != nil:
 		return backup.Location{S3: &backup.S3{
-			Bucket: s.S3.Bucket, Endpoint: s.S3.Endpoint, Region: s.S3.Region, Prefix: s.S3.Prefix, AddressingStyle: s.S3.AddressingStyle,
+			Bucket:          s.S3.Bucket,
+			Endpoint:        s.S3.Endpoint,
+			Region:          s.S3.Region,
+			Prefix:          s.S3.Prefix,
+			AddressingStyle: s.S3.AddressingStyle,
 		}}
 	case s.Azure != nil:
 		return backup.Location{Azure: &backup.Azure{ContainerURL: s.Azure.ContainerURL, Prefix: s.Azure.Prefix}}
@@ -20,8 +24,8 @@ func (s *StoreSpec) Location() backup.Location {
 	return backup.Location{}
 }
 
-// References returns the Secret with the store's keys and the ConfigMap with its CA, with the default key filled in. Each is nil
-// if the spec names none.
+// References returns the Secret with the store's keys and the ConfigMap with its CA, with the default key filled in.
+// Each is nil if the spec names none.
 func (s *StoreSpec) References() (secret *SecretReference, ca *ConfigMapKeyReference) {
 	switch {
 	case s == nil:
@@ -43,8 +47,8 @@ func (b *BackupSpec) Managed() bool {
 	return b != nil && cmp.Or(b.Mode, BackupManaged) == BackupManaged
 }
 
-// Policy returns the policy for servers in a time zone, with all defaults filled in, or nil without spec.backup. The operator
-// adds the archive, and the recipient unless the spec has recoveryPublicKey.
+// Policy returns the policy for servers in a time zone, with all defaults filled in, or nil without spec.backup. The
+// operator adds the archive, and the recipient unless the spec has recoveryPublicKey.
 func (b *BackupSpec) Policy(zone string) *backup.Policy {
 	if b == nil {
 		return nil

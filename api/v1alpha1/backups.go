@@ -1,7 +1,8 @@
 package v1alpha1
 
 // ConditionDatabasesBackedUp: every user database has a recent full backup in the backup history of a server. Backups
-// to the null device or to a temporary directory of the pod, and those that the operator takes so that a database can join, do not count.
+// to the null device or to a temporary directory of the pod, and those that the operator takes so that a
+// database can join, do not count.
 const ConditionDatabasesBackedUp = "DatabasesBackedUp"
 
 // Reasons of [ConditionDatabasesBackedUp].
@@ -10,8 +11,8 @@ const (
 	ReasonBackupsUnknown    = "BackupsUnknown"
 )
 
-// ConditionBackupsHealthy: the backups are in the store in time, nothing interferes with them, and restore tests succeed. With
-// the modes External and DiscardLog, it says only that no transaction log fills for lack of backups.
+// ConditionBackupsHealthy: the backups are in the store in time, nothing interferes with them, and restore tests
+// succeed. With the modes External and DiscardLog, it says only that no transaction log fills for lack of backups.
 const ConditionBackupsHealthy = "BackupsHealthy"
 
 // Reasons of [ConditionBackupsHealthy] when it is false, in the order of their precedence.
@@ -44,13 +45,14 @@ const (
 )
 
 const (
-	// AnnotationBackupRevision on a pod changes with the backup policy and the store's credentials. A change of the pod makes the
-	// kubelet deliver them at once.
+	// AnnotationBackupRevision on a pod changes with the backup policy and the store's credentials. A change of the pod
+	// makes the kubelet deliver them at once.
 	AnnotationBackupRevision = "kubectl-mssql.io/backup-revision"
-	// AnnotationArchive on a data PVC names the archive that holds the history of that volume, with the PVC's UID. A copy of the
-	// PVC has another UID, and so gets an archive of its own.
+	// AnnotationArchive on a data PVC names the archive that holds the history of that volume, with the PVC's UID. A
+	// copy of the PVC has another UID, and so gets an archive of its own.
 	AnnotationArchive = "kubectl-mssql.io/archive"
-	// AnnotationRecoveryKeySaved is "true" on the Secret of the recovery key once a user has stored the key outside the cluster.
+	// AnnotationRecoveryKeySaved is "true" on the Secret of the recovery key once a user has stored the
+	// key outside the cluster.
 	AnnotationRecoveryKeySaved = "kubectl-mssql.io/saved"
 )
 

@@ -6,11 +6,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// RequestRotateCertificates replaces the endpoint, TDS and instance manager certificates of a group or an instance. It restarts
-// nothing, and the certificate authority stays.
+// RequestRotateCertificates replaces the endpoint, TDS and instance manager certificates of a group or an instance. It
+// restarts nothing, and the certificate authority stays.
 const RequestRotateCertificates RequestKind = "rotate-certificates"
 
-// ConditionCertificatesCurrent is false if a certificate expires within [CertificateWarning], or if a rotation has failed.
+// ConditionCertificatesCurrent is false if a certificate expires within [CertificateWarning], or if a
+// rotation has failed.
 const ConditionCertificatesCurrent = "CertificatesCurrent"
 
 // CertificateWarning is how long before its expiry a certificate is reported.
@@ -23,11 +24,12 @@ const (
 	ReasonRotatingCertificates      = "RotatingCertificates"
 )
 
-// EventAuthorityRenewed reports that the certificate of the authority was issued again, so that clients need a new copy.
+// EventAuthorityRenewed reports that the certificate of the authority was issued again, so that clients
+// need a new copy.
 const EventAuthorityRenewed = "CertificateAuthorityRenewed"
 
-// AnnotationPreviousExpiry on the authority's Secret is when its previous certificate expires, in RFC 3339. A person removes it
-// when no client has that certificate any more.
+// AnnotationPreviousExpiry on the authority's Secret is when its previous certificate expires, in RFC 3339. A person
+// removes it when no client has that certificate any more.
 const AnnotationPreviousExpiry = "kubectl-mssql.io/previous-expiry"
 
 // CertificateKind says what a certificate is for.
@@ -42,7 +44,8 @@ const (
 	CertificateManager CertificateKind = "Manager"
 	// CertificateAuthority signs the TDS and instance manager certificates.
 	CertificateAuthority CertificateKind = "CA"
-	// CertificatePreviousAuthority is the authority's certificate before its last renewal, of which clients may have copies.
+	// CertificatePreviousAuthority is the authority's certificate before its last renewal, of which
+	// clients may have copies.
 	CertificatePreviousAuthority CertificateKind = "PreviousCA"
 )
 

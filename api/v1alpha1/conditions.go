@@ -26,8 +26,8 @@ const (
 	ConditionRollingChange = "RollingChange"
 	// ConditionDatabasesReady: every declared database is in the group on every replica.
 	ConditionDatabasesReady = "DatabasesReady"
-	// ConditionReady: a database exists and is where it belongs; an application can log in. On groups and instances it is
-	// the same as Available.
+	// ConditionReady: a database exists and is where it belongs; an application can log in. On groups and instances it
+	// is the same as Available.
 	ConditionReady = "Ready"
 	// ConditionDatabasesJoined: every database on the primary is in the group, with a copy on every replica.
 	ConditionDatabasesJoined = "DatabasesJoined"

@@ -47,8 +47,8 @@ type DatabaseInitStatus struct {
 	Replica string `json:"replica,omitempty"`
 }
 
-// RequestInit drops a database whose init scripts have not finished, creates it again and runs them. It is set on the object
-// of the database, and its Target is status.init.id.
+// RequestInit drops a database whose init scripts have not finished, creates it again and runs them. It is set on the
+// object of the database, and its Target is status.init.id.
 const RequestInit RequestKind = "init"
 
 // Reasons of a database with init scripts.

@@ -1,10 +1,11 @@
 package v1alpha1
 
-// MasterKeyPasswordKey is the key of the Secret that masterKeyPasswordSecretRef names. The name is fixed, so that the field reaches no
-// other value of a Secret, and so that logins and init scripts can be kept from this one.
+// MasterKeyPasswordKey is the key of the Secret that masterKeyPasswordSecretRef names. The name is fixed, so that the
+// field reaches no other value of a Secret, and so that logins and init scripts can be kept from this one.
 const MasterKeyPasswordKey = "masterKeyPassword"
 
-// ConditionMasterKeyReady of a database: the password in the Secret opens its master key, and every replica has that password.
+// ConditionMasterKeyReady of a database: the password in the Secret opens its master key, and every
+// replica has that password.
 // Only a database with masterKeyPasswordSecretRef has the condition.
 const ConditionMasterKeyReady = "MasterKeyReady"
 

@@ -24,17 +24,32 @@ type Declaration struct {
 // Declaration of the database.
 func (d *SQLServerDatabase) Declaration() Declaration {
 	return Declaration{
-		Kind: "SQLServerDatabase", What: "database", Name: d.DatabaseName(), Server: d.Spec.ServerRef.Name, Spec: d.Spec,
-		DeletionPolicy: d.Spec.DeletionPolicy, Finalizer: FinalizerDatabase, Unfinished: d.RestoreAsked() || d.ImportAsked() || d.Restoring() || d.Replacing(),
-		ObservedGeneration: &d.Status.ObservedGeneration, LastRequest: &d.Status.LastRequest, Conditions: &d.Status.Conditions,
+		Kind:               "SQLServerDatabase",
+		What:               "database",
+		Name:               d.DatabaseName(),
+		Server:             d.Spec.ServerRef.Name,
+		Spec:               d.Spec,
+		DeletionPolicy:     d.Spec.DeletionPolicy,
+		Finalizer:          FinalizerDatabase,
+		Unfinished:         d.RestoreAsked() || d.ImportAsked() || d.Restoring() || d.Replacing(),
+		ObservedGeneration: &d.Status.ObservedGeneration,
+		LastRequest:        &d.Status.LastRequest,
+		Conditions:         &d.Status.Conditions,
 	}
 }
 
 // Declaration of the login.
 func (l *SQLServerLogin) Declaration() Declaration {
 	return Declaration{
-		Kind: "SQLServerLogin", What: "login", Name: l.LoginName(), Server: l.Spec.ServerRef.Name, Spec: l.Spec,
-		DeletionPolicy: l.Spec.DeletionPolicy, Finalizer: FinalizerLogin,
-		ObservedGeneration: &l.Status.ObservedGeneration, LastRequest: &l.Status.LastRequest, Conditions: &l.Status.Conditions,
+		Kind:               "SQLServerLogin",
+		What:               "login",
+		Name:               l.LoginName(),
+		Server:             l.Spec.ServerRef.Name,
+		Spec:               l.Spec,
+		DeletionPolicy:     l.Spec.DeletionPolicy,
+		Finalizer:          FinalizerLogin,
+		ObservedGeneration: &l.Status.ObservedGeneration,
+		LastRequest:        &l.Status.LastRequest,
+		Conditions:         &l.Status.Conditions,
 	}
 }

@@ -1,12 +1,13 @@
 package v1alpha1
 
 const (
-	// ConditionDirectoryConfigured says whether the servers get the keytab and settings of spec.activeDirectory. It exists only with
-	// that field, and says nothing about the domain controllers.
+	// ConditionDirectoryConfigured says whether the servers get the keytab and settings of spec.activeDirectory. It
+	// exists only with that field, and says nothing about the domain controllers.
 	ConditionDirectoryConfigured = "DirectoryConfigured"
 	// ReasonKeytabUnusable means that the servers keep what they have until a person corrects the keytab.
 	ReasonKeytabUnusable = "KeytabUnusable"
-	// AnnotationLoginServer is on the connection Secret of a Windows login: the server on which the operator has created the login.
+	// AnnotationLoginServer is on the connection Secret of a Windows login: the server on which the
+	// operator has created the login.
 	AnnotationLoginServer = Group + "/login-server"
 )
 

@@ -156,8 +156,14 @@ func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
 
 // Effective fills what the spec leaves out from the profile.
 func (s TimingSpec) Effective() Timing {
-	t := Timing{Renew: 2 * time.Second, Call: 1500 * time.Millisecond,
-		A: 5500 * time.Millisecond, Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond}
+	t := Timing{
+		Renew: 2 * time.Second,
+		Call:  1500 * time.Millisecond,
+		A:     5500 * time.Millisecond,
+		Q:     2 * time.Second,
+		L:     15 * time.Second,
+		M:     1500 * time.Millisecond,
+	}
 	switch s.Profile {
 	case TimingFast:
 		t.Renew = 1500 * time.Millisecond
@@ -193,13 +199,16 @@ func (s TimingSpec) Effective() Timing {
 func (t Timing) Validate() error {
 	switch {
 	case t.Call >= t.Renew:
-		return fmt.Errorf("timing: the timeout of a Lease renewal (%s) must be shorter than renewSeconds (%s)", t.Call, t.Renew)
+		return fmt.Errorf("timing: the timeout of a Lease renewal (%s) must be shorter than renewSeconds (%s)",
+			t.Call, t.Renew)
 	case t.A < 2*t.Renew+t.Call:
-		return fmt.Errorf("timing: authoritySeconds (%s) must be at least twice renewSeconds plus the timeout of a Lease renewal (%s)", t.A, 2*t.Renew+t.Call)
+		return fmt.Errorf("timing: authoritySeconds (%s) must be at least twice renewSeconds plus the timeout of a "+
+			"Lease renewal (%s)", t.A, 2*t.Renew+t.Call)
 	case t.L < 3*t.Renew:
 		return fmt.Errorf("timing: leaseSeconds (%s) must be at least three times renewSeconds (%s)", t.L, 3*t.Renew)
 	case t.M*25 < t.A+t.Q+t.L:
-		return fmt.Errorf("timing: marginMilliseconds (%s) must be at least 4%% of authoritySeconds, statementSeconds and leaseSeconds together (%s)", t.M, t.A+t.Q+t.L)
+		return fmt.Errorf("timing: marginMilliseconds (%s) must be at least 4%% of authoritySeconds, "+
+			"statementSeconds and leaseSeconds together (%s)", t.M, t.A+t.Q+t.L)
 	}
 	return nil
 }

@@ -61,11 +61,12 @@ func (s *ServerSpec) EncryptionSecret() string {
 // Encrypts reports whether the operator is to encrypt its backups. It is false for nil.
 func (b *BackupSpec) Encrypts() bool { return b.Managed() && b.Encryption }
 
-// AnnotationReplaceCertificate on a group or an instance is a thumbprint. While that is the newest certificate for encryption, the
-// operator creates another one.
+// AnnotationReplaceCertificate on a group or an instance is a thumbprint. While that is the newest certificate for
+// encryption, the operator creates another one.
 const AnnotationReplaceCertificate = "kubectl-mssql.io/replace-encryption-certificate"
 
-// ConditionEncrypted: databases and backups are encrypted as the spec asks. A server that asks for neither does not have it.
+// ConditionEncrypted: databases and backups are encrypted as the spec asks. A server that asks for
+// neither does not have it.
 const ConditionEncrypted = "Encrypted"
 
 // Reasons of [ConditionEncrypted] when it is false. Only the first needs no person.
@@ -75,8 +76,8 @@ const (
 	ReasonEncryptionBlocked   = "EncryptionBlocked"
 )
 
-// ConditionEncryptionKeysInSync: every data replica can open the encrypted databases of the group, and their backups. A group
-// that has never had such keys does not have the condition.
+// ConditionEncryptionKeysInSync: every data replica can open the encrypted databases of the group, and their backups. A
+// group that has never had such keys does not have the condition.
 const ConditionEncryptionKeysInSync = "EncryptionKeysInSync"
 
 const (

@@ -23,7 +23,8 @@ const (
 	HealthUnknown HealthState = "Unknown"
 )
 
-// ReasonReplicaNotJoined is the reason of ConditionBootstrapFailed when the group exists and a secondary does not join it.
+// ReasonReplicaNotJoined is the reason of ConditionBootstrapFailed when the group exists and a secondary
+// does not join it.
 const ReasonReplicaNotJoined = "ReplicaNotJoined"
 
 // Result of SQL Server's own health check (sp_server_diagnostics).

@@ -66,7 +66,8 @@ const (
 	EventMajorUpgrade       = "MajorUpgrade"
 	EventUpgradedByFailover = "UpgradedByFailover"
 
-	// AnnotationImage is on a pod: the image that the operator asked for. Admission may rewrite the one in the container.
+	// AnnotationImage is on a pod: the image that the operator asked for. Admission may rewrite the one
+	// in the container.
 	AnnotationImage = Group + "/image"
 	// ComponentImageProbe is the component of the pod that checks a new image. That pod has no LabelInstance.
 	ComponentImageProbe = "image-probe"

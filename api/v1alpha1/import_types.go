@@ -135,13 +135,16 @@ const (
 
 // RequestCutover ends an import with follow, on the object of the database.
 //
-// Without AllowDataLoss the operator writes status.restore.import.cutover, with the statement for the source, and the request is
-// Running until the copy has that backup and is recovered. A new request that takes the place of a running one keeps the statement.
-// Removing the annotation withdraws the cutover, and a later one gets another statement. With AllowDataLoss the copy takes the
-// backups that it can reach, and is recovered. The request is Done when the import is, and Refused if no import follows a source.
+// Without AllowDataLoss the operator writes status.restore.import.cutover, with the statement for the source, and the
+// request is Running until the copy has that backup and is recovered. A new request that takes the place of a running
+// one keeps the statement.
+// Removing the annotation withdraws the cutover, and a later one gets another statement. With AllowDataLoss the copy
+// takes the backups that it can reach, and is recovered. The request is Done when the import is, and Refused if no
+// import follows a source.
 const RequestCutover RequestKind = "cutover"
 
-// Reasons of a database's condition Ready while it has spec.importFrom. A name that is taken has [ReasonDatabaseExists].
+// Reasons of a database's condition Ready while it has spec.importFrom. A name that is taken has
+// [ReasonDatabaseExists].
 const (
 	ReasonWaitingForUpload = "WaitingForUpload"
 	ReasonImporting        = "Importing"
@@ -149,7 +152,8 @@ const (
 	ReasonImportFailed     = "ImportFailed"
 	// ReasonImportNeedsCertificate means that an import has begun, and its next backup needs another certificate.
 	ReasonImportNeedsCertificate = "ImportNeedsCertificate"
-	// ReasonFollowing: the copy has every backup in the source. ReasonImportGap: the source has newer ones that it cannot take.
+	// ReasonFollowing: the copy has every backup in the source. ReasonImportGap: the source has newer
+	// ones that it cannot take.
 	ReasonFollowing = "Following"
 	ReasonImportGap = "ImportGap"
 	// ReasonWaitingForLastBackup: a cutover waits for the backup of its statement.
@@ -209,7 +213,11 @@ type ImportCutoverStatus struct {
 
 // Same reports whether two values ask for the same import. Neither may be nil.
 func (f *DatabaseImportFrom) Same(o *DatabaseImportFrom) bool {
-	return f.Source == o.Source && f.Path == o.Path && f.Database == o.Database && f.Follow == o.Follow && f.CertificateSecret() == o.CertificateSecret()
+	return f.Source == o.Source &&
+		f.Path == o.Path &&
+		f.Database == o.Database &&
+		f.Follow == o.Follow &&
+		f.CertificateSecret() == o.CertificateSecret()
 }
 
 // CertificateSecret is the name in certificateSecretRef, or "".

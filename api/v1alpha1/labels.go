@@ -58,11 +58,12 @@ const (
 	FinalizerLogin = Group + "/login"
 	// AnnotationLogin is on a Secret that the operator made for a SQLServerLogin: the name of that object.
 	AnnotationLogin = Group + "/login"
-	// AnnotationDeclaredLabels and AnnotationDeclaredAnnotations are on the connection Secret of a login. They list, separated
-	// by commas, the keys that came from spec.connection.
+	// AnnotationDeclaredLabels and AnnotationDeclaredAnnotations are on the connection Secret of a login. They list,
+	// separated by commas, the keys that came from spec.connection.
 	AnnotationDeclaredLabels      = Group + "/declared-labels"
 	AnnotationDeclaredAnnotations = Group + "/declared-annotations"
-	// AnnotationPasswordFrom is on the Secrets of a login whose password has come from a user's Secret: the name of that one.
+	// AnnotationPasswordFrom is on the Secrets of a login whose password has come from a user's Secret:
+	// the name of that one.
 	AnnotationPasswordFrom = Group + "/password-from"
 	// AnnotationReplaced is set on a primary's pod just before the operator deletes it. It says why, for the history.
 	AnnotationReplaced = Group + "/replaced"

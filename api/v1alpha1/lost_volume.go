@@ -14,8 +14,8 @@ const (
 	// EventVolumeReplaced names a PVC that the operator created or deleted to replace a lost volume.
 	EventVolumeReplaced = "VolumeReplaced"
 
-	// AnnotationLost is on the PVC of a data volume while the replica's copy is lost for a cause that this PVC does not show. It is
-	// a LostVolume in JSON, and only the operator writes it.
+	// AnnotationLost is on the PVC of a data volume while the replica's copy is lost for a cause that this PVC does not
+	// show. It is a LostVolume in JSON, and only the operator writes it.
 	AnnotationLost = Group + "/lost"
 )
 
@@ -32,8 +32,8 @@ type LostVolume struct {
 	Since metav1.Time `json:"since"`
 }
 
-// ParseLostVolume reads the annotation AnnotationLost. It returns nil if there is none or if it is unreadable: the operator then
-// writes it again.
+// ParseLostVolume reads the annotation AnnotationLost. It returns nil if there is none or if it is unreadable: the
+// operator then writes it again.
 func ParseLostVolume(annotations map[string]string) *LostVolume {
 	var l LostVolume
 	if err := json.Unmarshal([]byte(annotations[AnnotationLost]), &l); err != nil || l.Cause == "" {

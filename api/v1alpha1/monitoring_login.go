@@ -1,8 +1,8 @@
 package v1alpha1
 
 const (
-	// ConditionMonitoringLoginReady says whether monitoring tools can use spec.monitoringLogin. After the field is removed, the
-	// condition stays until the login is dropped.
+	// ConditionMonitoringLoginReady says whether monitoring tools can use spec.monitoringLogin. After the field is
+	// removed, the condition stays until the login is dropped.
 	ConditionMonitoringLoginReady = "MonitoringLoginReady"
 	// ReasonMonitoringLoginBlocked means that the login is not as the spec says until a person acts.
 	ReasonMonitoringLoginBlocked = "MonitoringLoginBlocked"

@@ -4,15 +4,16 @@ package v1alpha1
 // cannot write to a volume of that class once Kubernetes has detached it.
 const AnnotationDetachFences = Group + "/detach-fences"
 
-// AnnotationMounts on a data PVC lists the nodes that may have a moving instance's volumes mounted. AnnotationAvoids on a pod
-// names those on which it must not run. The operator writes both.
+// AnnotationMounts on a data PVC lists the nodes that may have a moving instance's volumes mounted. AnnotationAvoids on
+// a pod names those on which it must not run. The operator writes both.
 const (
 	AnnotationMounts = Group + "/mounts"
 	AnnotationAvoids = Group + "/avoids"
 )
 
 const (
-	// ConditionMoveReady says whether an instance would move if its node were lost. It exists only with nodeLoss.action Move.
+	// ConditionMoveReady says whether an instance would move if its node were lost. It exists only with
+	// nodeLoss.action Move.
 	ConditionMoveReady = "MoveReady"
 	// ReasonMoveBlocked means that something would prevent a move.
 	ReasonMoveBlocked = "MoveBlocked"

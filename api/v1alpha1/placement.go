@@ -36,8 +36,8 @@ type SharedNode struct {
 	Message string `json:"message,omitempty"`
 }
 
-// RollingOut reports whether the condition RollingChange says that the operator is changing pods. A blocked drain makes the
-// condition true as well, but the operator changes nothing for it.
+// RollingOut reports whether the condition RollingChange says that the operator is changing pods. A blocked drain makes
+// the condition true as well, but the operator changes nothing for it.
 func RollingOut(c metav1.Condition) bool {
 	return c.Status == metav1.ConditionTrue && c.Reason != ReasonDrainWaits
 }

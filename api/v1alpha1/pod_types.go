@@ -152,13 +152,15 @@ type PasswordRotationStatus struct {
 // RequestRotatePassword gives the operator's login of a group or an instance a new random password.
 const RequestRotatePassword RequestKind = "rotate-password"
 
-// PreviousPasswordKey is the key of the operator's Secret that holds the old password until every server has the new one.
+// PreviousPasswordKey is the key of the operator's Secret that holds the old password until every server
+// has the new one.
 const PreviousPasswordKey = "previous"
 
 const (
 	// AnnotationRotatedAt is on the operator's Secret: when its password was last rotated, in RFC 3339.
 	AnnotationRotatedAt = Group + "/rotated-at"
-	// AnnotationAccountDigest is on a pod: the digest of its ServiceAccount's cloud identity when it was created, if there was one.
+	// AnnotationAccountDigest is on a pod: the digest of its ServiceAccount's cloud identity when it was
+	// created, if there was one.
 	AnnotationAccountDigest = Group + "/account-digest"
 )
 
@@ -180,6 +182,7 @@ const EventPasswordRotated = "PasswordRotated"
 const (
 	// EnvFromPrefix starts the name of each variable from spec.envFrom in the container.
 	EnvFromPrefix = "FOR_SQLSERVR_"
-	// EnvOwnVariables is the variable that lists those that win over spec.envFrom, separated by "=", which no name can contain.
+	// EnvOwnVariables is the variable that lists those that win over spec.envFrom, separated by "=",
+	// which no name can contain.
 	EnvOwnVariables = "KUBECTL_MSSQL_OWN_VARIABLES"
 )

@@ -65,12 +65,16 @@ type ScaleDownConsent struct {
 	AllowDataLoss bool `json:"allowDataLoss,omitempty"`
 }
 
-// ScaleDownConsent returns the confirmation in the annotation. It is zero if there is none, or if it is unreadable, belongs
-// to another resource or names a generation that does not exist yet.
+// ScaleDownConsent returns the confirmation in the annotation. It is zero if there is none, or if it is unreadable,
+// belongs to another resource or names a generation that does not exist yet.
 func (g *SQLServerAvailabilityGroup) ScaleDownConsent() ScaleDownConsent {
 	var c ScaleDownConsent
 	text := g.Annotations[AnnotationScaleDown]
-	if text == "" || json.Unmarshal([]byte(text), &c) != nil || c.UID != g.UID || c.Replicas < 1 || c.Generation > g.Generation {
+	if text == "" ||
+		json.Unmarshal([]byte(text), &c) != nil ||
+		c.UID != g.UID ||
+		c.Replicas < 1 ||
+		c.Generation > g.Generation {
 		return ScaleDownConsent{}
 	}
 	return c
@@ -84,9 +88,9 @@ func (g *SQLServerAvailabilityGroup) KnownReplicas() []KnownReplica {
 	return g.Status.Memory.Replicas
 }
 
-// Replicas returns the replicas that the group has, by ordinal: those of the spec, followed by those that the spec no longer
-// lists and that stay or are being removed. While the spec's list is reordered, it returns the recorded list. Use it instead
-// of Spec.Replicas, and do not change the result.
+// Replicas returns the replicas that the group has, by ordinal: those of the spec, followed by those that the spec no
+// longer lists and that stay or are being removed. While the spec's list is reordered, it returns the recorded list.
+// Use it instead of Spec.Replicas, and do not change the result.
 func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 	known := g.KnownReplicas()
 	list := slices.Clip(g.Spec.Replicas)
@@ -95,27 +99,36 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 	}
 	for _, k := range known[min(len(list), len(known)):] {
 		list = append(list, AGReplicaSpec{
-			Name: k.DisplayName, AvailabilityMode: k.AvailabilityMode, FailoverMode: k.FailoverMode, ReadableSecondary: k.ReadableSecondary,
+			Name:              k.DisplayName,
+			AvailabilityMode:  k.AvailabilityMode,
+			FailoverMode:      k.FailoverMode,
+			ReadableSecondary: k.ReadableSecondary,
 		})
 	}
 	return list
 }
 
-// Reordered describes the first entry of the spec that has changed its position, or returns "". A replica is identified by its
-// position, so such a list would give one replica's settings to another, or remove the wrong one.
+// Reordered describes the first entry of the spec that has changed its position, or returns "". A replica is identified
+// by its position, so such a list would give one replica's settings to another, or remove the wrong one.
 func (g *SQLServerAvailabilityGroup) Reordered() string {
 	known := g.KnownReplicas()
 	for i, r := range g.Spec.Replicas {
-		if i < len(known) && known[i].DisplayName == r.Name && (r.Name != "" || witness(known[i].AvailabilityMode) == witness(r.AvailabilityMode)) {
+		if i < len(known) &&
+			known[i].DisplayName == r.Name &&
+			(r.Name != "" || witness(known[i].AvailabilityMode) == witness(r.AvailabilityMode)) {
 			continue
 		}
 		for j, k := range known {
 			switch {
 			case j == i:
-			case r.Name != "" && k.DisplayName == r.Name && (j >= len(g.Spec.Replicas) || g.Spec.Replicas[j].Name != r.Name):
-				return fmt.Sprintf("%q was replicas[%d] (%s) and is now replicas[%d] (%s)", r.Name, j, g.ReplicaName(j), i, g.ReplicaName(i))
+			case r.Name != "" &&
+				k.DisplayName == r.Name &&
+				(j >= len(g.Spec.Replicas) || g.Spec.Replicas[j].Name != r.Name):
+				return fmt.Sprintf("%q was replicas[%d] (%s) and is now replicas[%d] (%s)",
+					r.Name, j, g.ReplicaName(j), i, g.ReplicaName(i))
 			case witness(r.AvailabilityMode) && witness(k.AvailabilityMode):
-				return fmt.Sprintf("the ConfigurationOnly replica was replicas[%d] (%s) and is now replicas[%d] (%s)", j, g.ReplicaName(j), i, g.ReplicaName(i))
+				return fmt.Sprintf("the ConfigurationOnly replica was replicas[%d] (%s) and is now replicas[%d] (%s)",
+					j, g.ReplicaName(j), i, g.ReplicaName(i))
 			}
 		}
 	}
@@ -124,8 +137,8 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 
 func witness(m AvailabilityMode) bool { return m == ConfigurationOnly }
 
-// Leaves reports whether the replica with this ordinal is to be removed: the spec no longer lists it, and spec.scaleDown or a
-// person allows its removal and that of all higher ones.
+// Leaves reports whether the replica with this ordinal is to be removed: the spec no longer lists it, and
+// spec.scaleDown or a person allows its removal and that of all higher ones.
 func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	known := g.KnownReplicas()
 	if ordinal < len(g.Spec.Replicas) || ordinal >= len(known) || g.Reordered() != "" {

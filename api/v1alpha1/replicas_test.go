@@ -36,22 +36,52 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 		want, leaving           string
 		reordered               bool
 	}{
-		"nothing recorded":              {spec: "a b", want: "a b"},
-		"more":                          {recorded: "a b", spec: "a b c", want: "a b c"},
-		"an old manifest":               {recorded: "a b c", spec: "a", want: "a b c"},
-		"allowed":                       {recorded: "a b c", spec: "a", allowed: true, want: "a b c", leaving: "12"},
-		"confirmed":                     {recorded: "a b c", spec: "a", consent: consent(1, 7, "u"), want: "a b c", leaving: "12"},
-		"another change since":          {recorded: "a b c", spec: "a", consent: consent(1, 6, "u"), want: "a b c", leaving: "12"},
-		"fewer than were confirmed":     {recorded: "a b c", spec: "a", consent: consent(2, 6, "u"), want: "a b c", leaving: "2"},
+		"nothing recorded": {spec: "a b", want: "a b"},
+		"more":             {recorded: "a b", spec: "a b c", want: "a b c"},
+		"an old manifest":  {recorded: "a b c", spec: "a", want: "a b c"},
+		"allowed":          {recorded: "a b c", spec: "a", allowed: true, want: "a b c", leaving: "12"},
+		"confirmed": {
+			recorded: "a b c",
+			spec:     "a",
+			consent:  consent(1, 7, "u"),
+			want:     "a b c",
+			leaving:  "12",
+		},
+		"another change since": {
+			recorded: "a b c",
+			spec:     "a",
+			consent:  consent(1, 6, "u"),
+			want:     "a b c",
+			leaving:  "12",
+		},
+		"fewer than were confirmed": {
+			recorded: "a b c",
+			spec:     "a",
+			consent:  consent(2, 6, "u"),
+			want:     "a b c",
+			leaving:  "2",
+		},
 		"listed since the confirmation": {recorded: "a b c", spec: "a", consent: consent(1, 4, "u"), want: "a b c"},
 		"confirmed for another group":   {recorded: "a b c", spec: "a", consent: consent(1, 7, "other"), want: "a b c"},
 		"confirmed in advance":          {recorded: "a b c", spec: "a", consent: consent(1, 99, "u"), want: "a b c"},
 		"an unreadable confirmation":    {recorded: "a b c", spec: "a", consent: "yes", want: "a b c"},
 		"renamed":                       {recorded: "a b c", spec: "a x c", want: "a x c"},
 		"the same name twice":           {recorded: "a - c", spec: "a a c", want: "a a c"},
-		"taken from the middle":         {recorded: "a b c", spec: "a c", allowed: true, want: "a b c", reordered: true},
-		"exchanged":                     {recorded: "a b c", spec: "a c b", want: "a b c", reordered: true},
-		"the witness moves up":          {recorded: "- - w", spec: "- w", allowed: true, want: "- - w", reordered: true},
+		"taken from the middle": {
+			recorded:  "a b c",
+			spec:      "a c",
+			allowed:   true,
+			want:      "a b c",
+			reordered: true,
+		},
+		"exchanged": {recorded: "a b c", spec: "a c b", want: "a b c", reordered: true},
+		"the witness moves up": {
+			recorded:  "- - w",
+			spec:      "- w",
+			allowed:   true,
+			want:      "- - w",
+			reordered: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -66,7 +96,11 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 				g.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
 			}
 			for _, r := range entries(c.recorded) {
-				g.Status.Memory.Replicas = append(g.Status.Memory.Replicas, v1alpha1.KnownReplica{DisplayName: r.Name, AvailabilityMode: r.AvailabilityMode, Generation: 5})
+				g.Status.Memory.Replicas = append(g.Status.Memory.Replicas, v1alpha1.KnownReplica{
+					DisplayName:      r.Name,
+					AvailabilityMode: r.AvailabilityMode,
+					Generation:       5,
+				})
 			}
 			leaving := ""
 			for i := range g.ReplicaNames() {
@@ -74,7 +108,9 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 					leaving += fmt.Sprint(i)
 				}
 			}
-			if got := g.Replicas(); fmt.Sprint(got) != fmt.Sprint(entries(c.want)) || leaving != c.leaving || (g.Reordered() != "") != c.reordered {
+			if got := g.Replicas(); fmt.Sprint(got) != fmt.Sprint(entries(c.want)) ||
+				leaving != c.leaving ||
+				(g.Reordered() != "") != c.reordered {
 				t.Errorf("replicas %v, leaving %q, reordered %q", got, leaving, g.Reordered())
 			}
 		})

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// AnnotationRestoreTest on a group or an instance asks for a restore test now. Each new value asks once. It is not a
-	// [Request], because a test takes hours, and must neither block nor be replaced by a failover or a restart.
+	// AnnotationRestoreTest on a group or an instance asks for a restore test now. Each new value asks once. It is not
+	// a [Request], because a test takes hours, and must neither block nor be replaced by a failover or a restart.
 	AnnotationRestoreTest = Group + "/restore-test"
 	// AnnotationRestoreTestRun on a temporary instance is the identifier of its test.
 	AnnotationRestoreTestRun = Group + "/restore-test-run"
@@ -94,7 +94,8 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	return slices.Concat(s.Databases, s.MoreDatabases)
 }
 
-// SetProofs divides the entries. The CRD of 0.3.0 refuses a status with more than 200 in databases, and only drops the other field.
+// SetProofs divides the entries. The CRD of 0.3.0 refuses a status with more than 200 in databases, and
+// only drops the other field.
 func (s *RestoreTestStatus) SetProofs(all []ProvenDatabase) {
 	n := min(len(all), MostTestedDatabases)
 	s.Databases = all[:n:n]
@@ -185,8 +186,8 @@ type ProvenDatabase struct {
 	Omitted string `json:"omitted,omitempty"`
 }
 
-// IsRestoreTest reports whether the instance is the temporary server of a restore test. The label alone is not enough, because a
-// copy of the manifest has it too. It is false for nil.
+// IsRestoreTest reports whether the instance is the temporary server of a restore test. The label alone is not enough,
+// because a copy of the manifest has it too. It is false for nil.
 func (i *SQLServerInstance) IsRestoreTest() bool {
 	if i == nil {
 		return false

@@ -59,7 +59,8 @@ const (
 // PhaseRestoring is the phase of a server while spec.restoreFrom is carried out.
 const PhaseRestoring Phase = "Restoring"
 
-// ConditionRestored: spec.restoreFrom was carried out, or has nothing to do. Only a resource that had that field has it.
+// ConditionRestored: spec.restoreFrom was carried out, or has nothing to do. Only a resource that had
+// that field has it.
 const ConditionRestored = "Restored"
 
 // Reasons of [ConditionRestored].
@@ -73,7 +74,8 @@ const (
 )
 
 const (
-	// AnnotationIgnoreArchive on a group or an instance names the newer archive in spite of which spec.restoreFrom is carried out.
+	// AnnotationIgnoreArchive on a group or an instance names the newer archive in spite of which
+	// spec.restoreFrom is carried out.
 	AnnotationIgnoreArchive = "kubectl-mssql.io/ignore-newer-archive"
 	// LabelRestored is in the selectors of the Services for clients while a server is being restored. No pod has it.
 	LabelRestored = "kubectl-mssql.io/restored"
@@ -148,8 +150,8 @@ type RestoredDatabase struct {
 	Message string `json:"message,omitempty"`
 }
 
-// Restoring reports whether a server must stay closed, because its data is not back yet. After spec.restoreFrom was removed, that
-// lasts until the instance manager has stopped.
+// Restoring reports whether a server must stay closed, because its data is not back yet. After spec.restoreFrom was
+// removed, that lasts until the instance manager has stopped.
 func Restoring(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
 	if s == nil {
 		return from != nil

@@ -130,5 +130,11 @@ type AdditionalServiceSpec struct {
 
 // Service gives the settings that it has in common with the others.
 func (a AdditionalServiceSpec) Service() ServiceSpec {
-	return ServiceSpec{Name: a.Name, Port: a.Port, ServiceType: a.ServiceType, Annotations: a.Annotations, ServiceOptions: a.ServiceOptions}
+	return ServiceSpec{
+		Name:           a.Name,
+		Port:           a.Port,
+		ServiceType:    a.ServiceType,
+		Annotations:    a.Annotations,
+		ServiceOptions: a.ServiceOptions,
+	}
 }

@@ -6,13 +6,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// PhaseStandby is the phase of a server that follows the backups of another one, and PhaseClosed that of one with [AnnotationClosed].
+// PhaseStandby is the phase of a server that follows the backups of another one, and PhaseClosed that of
+// one with [AnnotationClosed].
 const (
 	PhaseStandby Phase = "Standby"
 	PhaseClosed  Phase = "Closed"
 )
 
-// Reasons of [ConditionRestored] on a standby. With ReasonStandby, Ready and Healthy are true, while Available is false.
+// Reasons of [ConditionRestored] on a standby. With ReasonStandby, Ready and Healthy are true, while
+// Available is false.
 const (
 	ReasonStandby = "Standby"
 	// ReasonStandbyBehind: the store has backups that the standby cannot take, or cannot be read.
@@ -63,8 +65,8 @@ func Following(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
 	return Restoring(from, s) && from != nil && from.Follow
 }
 
-// AnnotationClosed closes a group or an instance for a cutover: its Services route to no pod, and its instance managers end the
-// sessions of clients. The value is a [Closure].
+// AnnotationClosed closes a group or an instance for a cutover: its Services route to no pod, and its instance managers
+// end the sessions of clients. The value is a [Closure].
 const AnnotationClosed = Group + "/closed"
 
 // ClosureStage says how far the cutover of a closed server is.

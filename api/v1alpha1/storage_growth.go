@@ -3,8 +3,8 @@ package v1alpha1
 import "k8s.io/apimachinery/pkg/api/resource"
 
 const (
-	// ConditionStoragePressure: a volume is at least 85% full. It turns False when every volume is below 80%. It is also True
-	// for ReasonDatabaseNearLimit.
+	// ConditionStoragePressure: a volume is at least 85% full. It turns False when every volume is below 80%. It is
+	// also True for ReasonDatabaseNearLimit.
 	ConditionStoragePressure = "StoragePressure"
 	// ReasonVolumeFilling: a volume is almost full. The message says whether it is being expanded.
 	ReasonVolumeFilling = "VolumeFilling"

@@ -51,16 +51,18 @@ const (
 const (
 	// DirData is where the data volume is mounted.
 	DirData = "/var/opt/mssql"
-	// DirVolumes holds the mount points of the other volumes. A mount inside DirData would hide the files that are there.
+	// DirVolumes holds the mount points of the other volumes. A mount inside DirData would hide the files
+	// that are there.
 	DirVolumes = "/var/opt/mssql-volumes"
 
 	// LabelVolume is on the PVCs other than that of the data volume: their VolumeKind.
 	LabelVolume = Group + "/volume"
-	// AnnotationReleased is "true" on the PVC of a volume that was removed from the spec, once its server no longer needs it.
+	// AnnotationReleased is "true" on the PVC of a volume that was removed from the spec, once its server
+	// no longer needs it.
 	// Until then new pods still mount it.
 	AnnotationReleased = Group + "/released"
-	// AnnotationLeaving is on a pod: the volumes that it mounts and that were removed from the spec. Its change makes the kubelet
-	// deliver the instance manager's settings at once.
+	// AnnotationLeaving is on a pod: the volumes that it mounts and that were removed from the spec. Its change makes
+	// the kubelet deliver the instance manager's settings at once.
 	AnnotationLeaving = Group + "/leaving-volumes"
 
 	// EventVolumeReleased names the PVC of a volume that was removed from the spec. The PVC is retained.
@@ -107,7 +109,8 @@ func (k VolumeKind) SizeFlag() string {
 	return string(k) + "-storage"
 }
 
-// MaxSizeFlag returns the flag of the verbs create and resize that limits the automatic growth of this kind, without its dashes.
+// MaxSizeFlag returns the flag of the verbs create and resize that limits the automatic growth of this
+// kind, without its dashes.
 func (k VolumeKind) MaxSizeFlag() string { return "max-" + k.SizeFlag() }
 
 // Volume is one volume of a server, with the defaults filled in.
@@ -141,7 +144,12 @@ func (s *StorageSpec) AllVolumes() []Volume {
 	all := []Volume{data}
 	for _, kind := range VolumeKinds() {
 		if v := s.Volumes.Of(kind); v != nil {
-			all = append(all, Volume{Kind: kind, Size: v.Size, MaxSize: v.MaxSize, StorageClassName: cmp.Or(v.StorageClassName, s.StorageClassName)})
+			all = append(all, Volume{
+				Kind:             kind,
+				Size:             v.Size,
+				MaxSize:          v.MaxSize,
+				StorageClassName: cmp.Or(v.StorageClassName, s.StorageClassName),
+			})
 		}
 	}
 	return all

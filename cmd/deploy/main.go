@@ -28,7 +28,8 @@ func run() int {
 		Use:           "deploy [flags] [-- FLAGS OF INSTALL]",
 		Short:         "Build the operator's image, push or load it, and install or upgrade the operator",
 		Args:          cobra.ArbitraryArgs,
-		SilenceErrors: true, SilenceUsage: true,
+		SilenceErrors: true,
+		SilenceUsage:  true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
 			o.Args, o.Logins, o.Compile = args, deploy.Logins(os.Getenv, home), deploy.GoBuild(dir, ldflags)
@@ -38,7 +39,8 @@ func run() int {
 	}
 	fl := cmd.Flags()
 	fl.StringVar(&o.Registry, "registry", "", "Registry, with path, to push to; kind, k3d and minikube need none")
-	fl.StringVar(&o.PullSecret, "pull-secret", "", "Secret to pull the image with; created from your login if it does not exist")
+	fl.StringVar(&o.PullSecret, "pull-secret", "",
+		"Secret to pull the image with; created from your login if it does not exist")
 	fl.StringVar(&architectures, "architectures", "amd64,arm64", "Architectures to push")
 	fl.StringVar(&o.Plugin, "plugin", "bin/kubectl-mssql", "The plugin, built from the same checkout")
 	fl.StringVar(&dir, "dir", "bin/deploy", "Directory for the binaries")

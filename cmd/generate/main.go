@@ -40,7 +40,8 @@ func run(args []string) error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(writeManifests(), replace("docs/reference/cli", docgen.Markdown(root)), replace("deploy/rbac", roles),
+		return errors.Join(writeManifests(), replace("docs/reference/cli", docgen.Markdown(root)),
+			replace("deploy/rbac", roles),
 			os.WriteFile("docs/reference/permissions.md", []byte(docgen.Permissions(root)), 0o644))
 	case len(args) == 4 && args[0] == "man":
 		released, err := time.Parse(time.RFC3339, args[3])

@@ -15,9 +15,9 @@ import (
 )
 
 // shortenCRDs copies the CRDs of a directory without most of Kubernetes' own documentation, because kubectl apply
-// can only store an object of up to 256 KiB. Inside a type of Kubernetes, such as an affinity, the top-level fields keep the
-// first sentence of their description, and deeper fields keep none: kubectl explain pod.spec has them all. Nothing but
-// descriptions changes.
+// can only store an object of up to 256 KiB. Inside a type of Kubernetes, such as an affinity, the top-level fields
+// keep the first sentence of their description, and deeper fields keep none: kubectl explain pod.spec has them all.
+// Nothing but descriptions changes.
 func shortenCRDs(from, to string) error {
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
@@ -28,7 +28,9 @@ func shortenCRDs(from, to string) error {
 		return err
 	}
 	for _, path := range paths {
-		if err := shortenFile(path, filepath.Join(to, filepath.Base(path)), scheme.KnownTypes(v1alpha1.GroupVersion)); err != nil {
+		if err := shortenFile(
+			path, filepath.Join(to, filepath.Base(path)), scheme.KnownTypes(v1alpha1.GroupVersion),
+		); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}
 	}

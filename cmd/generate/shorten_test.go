@@ -16,7 +16,8 @@ func TestShorten_ChangesOnlyDescriptionsInsideKubernetesTypes(t *testing.T) {
 	}
 	parse := func(valueFrom, fieldRef string) (schema map[string]any) {
 		text := `{properties: {env: {description: "Ours. All of it.", maxItems: 3, items: {required: [name], properties: {
-			valueFrom: {description: "` + valueFrom + `", properties: {fieldRef: {` + fieldRef + ` x-kubernetes-map-type: atomic,
+			valueFrom: {description: "` + valueFrom + `", properties: {fieldRef: {` + fieldRef +
+			` x-kubernetes-map-type: atomic,
 			properties: {description: {type: string}}}}}}}}}}`
 		if err := yaml.Unmarshal([]byte(text), &schema); err != nil {
 			t.Fatal(err)

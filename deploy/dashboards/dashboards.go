@@ -1,4 +1,5 @@
-// Package dashboards embeds the Grafana dashboards of this folder. `make generate` writes them from cmd/generate/grafana.
+// Package dashboards embeds the Grafana dashboards of this folder. `make generate` writes them from
+// cmd/generate/grafana.
 package dashboards
 
 import _ "embed"

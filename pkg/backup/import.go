@@ -2,7 +2,8 @@ package backup
 
 // ImportReport is what a restore from the files of another server adds to its [RestoreReport].
 type ImportReport struct {
-	// AwaitsFiles is true until an upload is complete, and Following once a copy has the backups that were there at its start.
+	// AwaitsFiles is true until an upload is complete, and Following once a copy has the backups that
+	// were there at its start.
 	AwaitsFiles bool `json:"awaitsFiles,omitempty"`
 	Following   bool `json:"following,omitempty"`
 	// Database and Server are the names in the backups.
@@ -16,7 +17,8 @@ type ImportReport struct {
 	Gap string `json:"gap,omitempty"`
 	// Problem says why the last look at the source has failed.
 	Problem string `json:"problem,omitempty"`
-	// Waits says why a cutover has not happened yet. Complete is true if the database has the last backup of the cutover.
+	// Waits says why a cutover has not happened yet. Complete is true if the database has the last backup
+	// of the cutover.
 	Waits    string `json:"waits,omitempty"`
 	Complete bool   `json:"complete,omitempty"`
 }

@@ -63,7 +63,8 @@ const (
 	KeySASToken        = "AZURE_STORAGE_SAS_TOKEN"
 )
 
-// CredentialsFile is the key of the Secret <name>-backup that holds [Credentials] as JSON, and the file's name in the pod.
+// CredentialsFile is the key of the Secret <name>-backup that holds [Credentials] as JSON, and the file's
+// name in the pod.
 const CredentialsFile = "store.json"
 
 // Credentials open a store. Without keys and token, the cloud identity of the pod is used.
@@ -74,10 +75,11 @@ type Credentials struct {
 	SASToken        string `json:"sasToken,omitempty"`
 	// CA holds PEM certificates that are trusted in addition to those of the system.
 	CA string `json:"ca,omitempty"`
-	// Origin names the Secret that the keys come from, such as "Secret s3-keys", so that a message can say what to correct.
+	// Origin names the Secret that the keys come from, such as "Secret s3-keys", so that a message can
+	// say what to correct.
 	Origin string `json:"origin,omitempty"`
-	// For is the place that these credentials belong to. The kubelet delivers the policy and the credentials at different
-	// times, and the token of one store must never be sent to another.
+	// For is the place that these credentials belong to. The kubelet delivers the policy and the credentials at
+	// different times, and the token of one store must never be sent to another.
 	For Location `json:"for"`
 	// ManifestKey opens no store, and is set only in the Secret <name>-backup. It is in this file because pods mount no
 	// other entry of that Secret.

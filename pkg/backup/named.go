@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// NamePrefix begins a pointInTime that names a backup. The name has no field of its own, because an older CRD or operator would
-// drop that and restore the latest moment.
+// NamePrefix begins a pointInTime that names a backup. The name has no field of its own, because an older CRD or
+// operator would drop that and restore the latest moment.
 const NamePrefix = "backup:"
 
-// NoMoment is the moment that goes with the name of a backup in a task. An instance manager that does not know names refuses it with
-// [ObstacleTime], which no other one reports for a named backup.
+// NoMoment is the moment that goes with the name of a backup in a task. An instance manager that does not know names
+// refuses it with [ObstacleTime], which no other one reports for a named backup.
 func NoMoment() time.Time { return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 var nameForm = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
@@ -19,7 +19,9 @@ var nameForm = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
 // CheckName refuses what cannot be the name of a backup.
 func CheckName(name string) error {
 	if !nameForm.MatchString(name) {
-		return fmt.Errorf("the name of a backup must be up to 63 of a-z, 0-9, '-' and '.', such as before-migration, got %.70q", name)
+		return fmt.Errorf(
+			"the name of a backup must be up to 63 of a-z, 0-9, '-' and '.', such as before-migration, got %.70q", name,
+		)
 	}
 	return nil
 }

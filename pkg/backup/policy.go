@@ -41,7 +41,8 @@ type Policy struct {
 	MaxLogsPerDay int32 `json:"maxLogsPerDay,omitempty"`
 	// Recipient is the public half of the recovery key, in the text form of age.
 	Recipient string `json:"recipient,omitempty"`
-	// Encrypt asks for encrypted backups. Encryptor is the thumbprint of the certificate for them, once that may be used.
+	// Encrypt asks for encrypted backups. Encryptor is the thumbprint of the certificate for them, once
+	// that may be used.
 	Encrypt   bool   `json:"encrypt,omitempty"`
 	Encryptor string `json:"encryptor,omitempty"`
 }
@@ -49,8 +50,8 @@ type Policy struct {
 // epochsOfResource is more grants than one resource ever makes.
 const epochsOfResource = 10_000_000
 
-// ArchiveEpoch returns the number that an epoch of the Lease has in the archive. Each resource counts its epochs from 1, while
-// those of an archive must rise.
+// ArchiveEpoch returns the number that an epoch of the Lease has in the archive. Each resource counts its epochs from
+// 1, while those of an archive must rise.
 func (p Policy) ArchiveEpoch(epoch int64) int64 { return p.Recreated*epochsOfResource + epoch }
 
 // LeaseEpoch is the reverse of [Policy.ArchiveEpoch].

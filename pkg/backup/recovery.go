@@ -41,7 +41,8 @@ const (
 	RecoveryEmpty      RecoveryStage = "Empty"   // the server has no data, and no recovery has begun
 )
 
-// RecoveryReport is what an instance manager says about a recovery. Its size does not depend on the number of databases.
+// RecoveryReport is what an instance manager says about a recovery. Its size does not depend on the
+// number of databases.
 type RecoveryReport struct {
 	Stage RecoveryStage `json:"stage"`
 	// Step says what is being done or waited for.

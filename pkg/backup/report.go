@@ -5,8 +5,9 @@ import "time"
 // MaxProblems bounds the problems of a [Summary].
 const MaxProblems = 20
 
-// Summary is what one instance manager knows about the backups that it is responsible for: those of the group's databases on
-// the primary, and those of databases outside the group on every server. Its size does not depend on the number of databases.
+// Summary is what one instance manager knows about the backups that it is responsible for: those of the
+// group's databases on the primary, and those of databases outside the group on every server. Its size
+// does not depend on the number of databases.
 type Summary struct {
 	Mode Mode `json:"mode"`
 	// Store is the host of the store, for people.
@@ -14,15 +15,15 @@ type Summary struct {
 	// Place is the [Location.Digest] of the store, by which a caller sees that a changed policy has arrived.
 	Place   string `json:"place,omitempty"`
 	Archive string `json:"archive,omitempty"`
-	// Known is true once the manager has compared its databases with the archive. Until then, the absence of problems proves
-	// nothing.
+	// Known is true once the manager has compared its databases with the archive. Until then, the absence
+	// of problems proves nothing.
 	Known bool `json:"known"`
-	// Databases is how many databases the manager backs up, and Waiting how many of them have no first full backup in the
-	// store yet.
+	// Databases is how many databases the manager backs up, and Waiting how many of them have no first
+	// full backup in the store yet.
 	Databases int `json:"databases"`
 	Waiting   int `json:"waiting,omitempty"`
-	// From and Until bound the newest time in which all databases with a log chain can be restored to every moment. If From is the
-	// later one, they have no such time in common. Before release 0.4, From is not moved by holes.
+	// From and Until bound the newest time in which all databases with a log chain can be restored to every moment. If
+	// From is the later one, they have no such time in common. Before release 0.4, From is not moved by holes.
 	From  time.Time `json:"from,omitzero"`
 	Until time.Time `json:"until,omitzero"`
 	// LastFull is the oldest of the databases' newest full backups.
@@ -30,16 +31,16 @@ type Summary struct {
 	// SpoolFiles and SpoolBytes count backups on this server's volume that are not in the store yet.
 	SpoolFiles int   `json:"spoolFiles,omitempty"`
 	SpoolBytes int64 `json:"spoolBytes,omitempty"`
-	// NeededSizes has, by the kind of volume, the size in bytes at which its file system has room for the backups that wait for
-	// space. It is absent before release 0.4.
+	// NeededSizes has, by the kind of volume, the size in bytes at which its file system has room for the backups that
+	// wait for space. It is absent before release 0.4.
 	NeededSizes map[string]int64 `json:"neededSizes,omitempty"`
 	// NeedsNewArchive is true if another server writes to Archive, as a cluster does that was cloned with its etcd.
 	NeedsNewArchive bool `json:"needsNewArchive,omitempty"`
 	// Problems has at most MaxProblems entries, the worst first. MoreProblems counts the others.
 	Problems     []Problem `json:"problems,omitempty"`
 	MoreProblems int       `json:"moreProblems,omitempty"`
-	// Obstacles says what a backup of all databases would meet now, like Problems: a [SeverityNote] for a database that it leaves out,
-	// and [SeverityFailing] for what makes it fail. It is absent before release 0.4.
+	// Obstacles says what a backup of all databases would meet now, like Problems: a [SeverityNote] for a database that
+	// it leaves out, and [SeverityFailing] for what makes it fail. It is absent before release 0.4.
 	Obstacles []Problem `json:"obstacles,omitempty"`
 	// Running describes the full or differential backup in progress.
 	Running *Progress `json:"running,omitempty"`
@@ -51,7 +52,8 @@ type Summary struct {
 	Encryption Encryption `json:"encryption,omitzero"`
 }
 
-// Encryption is what the backups have to do with spec.encryption and spec.backup.encryption. Thumbprints are in upper case.
+// Encryption is what the backups have to do with spec.encryption and spec.backup.encryption. Thumbprints
+// are in upper case.
 type Encryption struct {
 	// Certificate encrypts new backups. Held is true if none are taken, because they wait for one.
 	Certificate string `json:"certificate,omitempty"`
@@ -61,7 +63,8 @@ type Encryption struct {
 	// operator of 0.4.0 takes a Plain of zero for an all-clear.
 	Plain  int `json:"plain,omitempty"`
 	Unread int `json:"unread,omitempty"`
-	// Saved is the server's newest certificate once the archive has it, encrypted for Recipient. Unsaved is why it does not.
+	// Saved is the server's newest certificate once the archive has it, encrypted for Recipient. Unsaved
+	// is why it does not.
 	Saved     string `json:"saved,omitempty"`
 	Recipient string `json:"recipient,omitempty"`
 	Unsaved   string `json:"unsaved,omitempty"`
@@ -73,7 +76,8 @@ func (e Encryption) KnownPlain() int { return e.Plain - e.Unread }
 // ReasonAwaitsEncryption is the problem of an archive that gets no backups until they can be encrypted.
 const ReasonAwaitsEncryption = "AwaitsEncryption"
 
-// Access is the store's answer to the primary's check of its credentials: it lists, writes, reads and deletes one object.
+// Access is the store's answer to the primary's check of its credentials: it lists, writes, reads and
+// deletes one object.
 type Access struct {
 	// Checked is true once there is an answer. Origin is that of the [Credentials] that got it.
 	Checked bool   `json:"checked,omitempty"`
@@ -111,8 +115,8 @@ type Problem struct {
 	Message  string    `json:"message"`
 	Remedy   string    `json:"remedy,omitempty"`
 	Since    time.Time `json:"since,omitzero"`
-	// LogPercent is how full the database's transaction log is, and LogFullAt when it will be full at its recent rate. Both are
-	// zero if they are unknown or do not matter.
+	// LogPercent is how full the database's transaction log is, and LogFullAt when it will be full at its recent rate.
+	// Both are zero if they are unknown or do not matter.
 	LogPercent int       `json:"logPercent,omitempty"`
 	LogFullAt  time.Time `json:"logFullAt,omitzero"`
 }
@@ -146,7 +150,8 @@ type DatabaseTimeline struct {
 	LastFull         time.Time `json:"lastFull,omitzero"`
 	LastDifferential time.Time `json:"lastDifferential,omitzero"`
 	LastLog          time.Time `json:"lastLog,omitzero"`
-	// Fulls has the ends of its newest full backups, oldest first and at most [MaxFulls]. Older instance managers leave it out.
+	// Fulls has the ends of its newest full backups, oldest first and at most [MaxFulls]. Older instance
+	// managers leave it out.
 	Fulls []time.Time `json:"fulls,omitempty"`
 	// Bytes is the size of its backups in the store, and RawBytes that of its newest full backup without compression.
 	Bytes    int64 `json:"bytes"`
@@ -157,6 +162,7 @@ type DatabaseTimeline struct {
 type Window struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
-	// Abandoned is true for commits that a forced failover has lost. They can be restored, but the database went another way.
+	// Abandoned is true for commits that a forced failover has lost. They can be restored, but the
+	// database went another way.
 	Abandoned bool `json:"abandoned,omitempty"`
 }

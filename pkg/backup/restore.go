@@ -4,8 +4,8 @@ import "time"
 
 // Source says which backups a restore reads, and up to which moment.
 type Source struct {
-	// Store is nil for the server's own store. Credentials belong to a foreign one. They travel only in a task, and are never
-	// written to a disk.
+	// Store is nil for the server's own store. Credentials belong to a foreign one. They travel only in a task, and are
+	// never written to a disk.
 	Store       *Location    `json:"store,omitempty"`
 	Credentials *Credentials `json:"credentials,omitempty"`
 	// Archive is the folder below the store's prefix. Empty means the server's current archive.
@@ -33,7 +33,8 @@ type Obstacle struct {
 	RenamedTo string `json:"renamedTo,omitempty"`
 	// Thumbprint is that of the missing certificate, for ObstacleCertificate. Older instance managers leave it empty.
 	Thumbprint string `json:"thumbprint,omitempty"`
-	// Volume is the kind of a volume that is too small, if the spec lets it grow enough. Its file system needs the size GrowsTo.
+	// Volume is the kind of a volume that is too small, if the spec lets it grow enough. Its file system
+	// needs the size GrowsTo.
 	Volume  string `json:"-"`
 	GrowsTo int64  `json:"-"`
 }
@@ -61,7 +62,8 @@ const (
 	ObstacleName        ObstacleReason = "DatabaseExists"  // a database has the name already
 )
 
-// RestorePlan tells people what a restore will do. If it has obstacles, the other members are set as far as they are known.
+// RestorePlan tells people what a restore will do. If it has obstacles, the other members are set as far
+// as they are known.
 type RestorePlan struct {
 	// Replica is the server that restores, Zone the IANA name of its time zone, and Now its time.
 	Replica string    `json:"replica"`
@@ -82,38 +84,42 @@ type RestorePlan struct {
 	Live bool `json:"live,omitempty"`
 	// Replaces identifies that database. It is nil unless the database is online.
 	Replaces *LiveDatabase `json:"replaces,omitempty"`
-	// LogFirst is true if the live database is backed up first, and FullFirst if a log backup is not expected to be enough. The
-	// figures do not include that backup.
+	// LogFirst is true if the live database is backed up first, and FullFirst if a log backup is not expected to be
+	// enough. The figures do not include that backup.
 	LogFirst  bool `json:"logFirst,omitempty"`
 	FullFirst bool `json:"fullFirst,omitempty"`
-	// Binding is true if the instance manager checks [Source.NotBefore]. That of 0.3.0 does not, and for the latest moment it
-	// accepts whatever the archive has.
+	// Binding is true if the instance manager checks [Source.NotBefore]. That of 0.3.0 does not, and for the latest
+	// moment it accepts whatever the archive has.
 	Binding bool `json:"binding,omitempty"`
 	// Until is the moment that the restored database will have.
 	Until time.Time `json:"until,omitzero"`
-	// Full and Differential are when the backups that the restore starts from were finished. Logs counts the log backups.
+	// Full and Differential are when the backups that the restore starts from were finished. Logs counts
+	// the log backups.
 	Full         time.Time `json:"full,omitzero"`
 	Differential time.Time `json:"differential,omitzero"`
 	Logs         int       `json:"logs"`
-	// Bytes are downloaded. DatabaseBytes is the size of the restored files, and FreeBytes what their volumes have left.
+	// Bytes are downloaded. DatabaseBytes is the size of the restored files, and FreeBytes what their
+	// volumes have left.
 	Bytes         int64 `json:"bytes"`
 	DatabaseBytes int64 `json:"databaseBytes"`
 	FreeBytes     int64 `json:"freeBytes"`
 	// EstimatedSeconds rests on assumed speeds, not on a measurement.
 	EstimatedSeconds int64 `json:"estimatedSeconds"`
-	// Leftovers are the other replicas that still have a copy under the new name, left when a database was taken out of the
-	// group. The restored database cannot join until they are dropped.
+	// Leftovers are the other replicas that still have a copy under the new name, left when a database was taken out of
+	// the group. The restored database cannot join until they are dropped.
 	Leftovers []string `json:"leftovers,omitempty"`
 	// Notes say what differs from a plain restore to the requested moment, such as the branch after a forced failover.
 	Notes     []string   `json:"notes,omitempty"`
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
-	// Import is set in the plan for an upload, which the method Plan of pkg/instance/restore/imports makes from the first bytes of its files.
+	// Import is set in the plan for an upload, which the method Plan of pkg/instance/restore/imports makes from the
+	// first bytes of its files.
 	Import *ImportReport `json:"import,omitempty"`
 }
 
 // LiveDatabase identifies the database that a replacement is about.
 type LiveDatabase struct {
-	// GUID is in capitals: group_database_id for a database in the group, because all replicas share that, and else database_guid.
+	// GUID is in capitals: group_database_id for a database in the group, because all replicas share
+	// that, and else database_guid.
 	GUID    string `json:"guid"`
 	InGroup bool   `json:"inGroup,omitempty"`
 }

@@ -21,10 +21,12 @@ type StandbyState string
 
 // The states of a standby.
 const (
-	StandbyLoading   StandbyState = "Loading" // no database has its first backups yet, or this run has not read the store
+	// no database has its first backups yet, or this run has not read the store
+	StandbyLoading   StandbyState = "Loading"
 	StandbyFollowing StandbyState = "Following"
-	StandbyBehind    StandbyState = "Behind" // a database lacks backups that it cannot take, or the store cannot be read
-	StandbySilent    StandbyState = "Silent" // the source has stopped writing backups
+	// a database lacks backups that it cannot take, or the store cannot be read
+	StandbyBehind StandbyState = "Behind"
+	StandbySilent StandbyState = "Silent" // the source has stopped writing backups
 )
 
 // StandbyReport is what a standby adds to its [RecoveryReport]. It holds no ages.

@@ -63,7 +63,8 @@ func hintOf(err error) string {
 	case errors.As(err, &e):
 		return e.Hint
 	case errors.As(err, &unanswered) && !errors.Is(err, context.Canceled):
-		return "the API server does not respond: check --kubeconfig and --context; `kubectl cluster-info` must work with the same flags"
+		return "the API server does not respond: check --kubeconfig and --context; " +
+			"`kubectl cluster-info` must work with the same flags"
 	case (errors.As(err, &broken) || errors.Is(err, io.ErrUnexpectedEOF)) && !errors.Is(err, context.Canceled):
 		return "the connection to the API server broke in the middle of its answer: run the command again"
 	}

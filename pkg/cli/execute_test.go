@@ -23,7 +23,10 @@ func TestHintNamesTheAPIServerForABrokenConnection(t *testing.T) {
 		err  error
 		want string
 	}{
-		"reset in the body":       {err: fmt.Errorf("unexpected error when reading response body. Please retry. Original error: %w", reset), want: "API server"},
+		"reset in the body": {
+			err:  fmt.Errorf("unexpected error when reading response body. Please retry. Original error: %w", reset),
+			want: "API server",
+		},
 		"ended in the body":       {err: fmt.Errorf("read the group: %w", io.ErrUnexpectedEOF), want: "API server"},
 		"stopped by the person":   {err: fmt.Errorf("%w: %w", context.Canceled, reset), want: ""},
 		"something else is amiss": {err: errors.New("no such replica"), want: ""},

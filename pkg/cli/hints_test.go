@@ -14,7 +14,8 @@ import (
 // factory.Program writes all of them; explain needs no cluster.
 func TestHints_AreWrittenByTheProgram(t *testing.T) {
 	t.Parallel()
-	own := regexp.MustCompile(`[Ff]actory\.Name\(\)|(Self|Program\(\))\.Name\b|["` + "`" + `: ]kubectl (-n|get|describe|create|patch|delete|mssql [a-z])`)
+	own := regexp.MustCompile(`[Ff]actory\.Name\(\)|(Self|Program\(\))\.Name\b|["` + "`" +
+		`: ]kubectl (-n|get|describe|create|patch|delete|mssql [a-z])`)
 	allowed := regexp.MustCompile(`^\s*//|AppName:| explain |Factory\.Name\(\)\); err`)
 	// Help texts.
 	others := []string{"clitest", "cmd/completion", "cmd/explain", "factory"}

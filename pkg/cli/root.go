@@ -89,7 +89,8 @@ Every verb works in the namespace of the current context unless you set -n.`,
 			}
 			hint := arguments.DidYouMean(cmd, args[0]) + "%s --help lists the verbs"
 			if args[0] == "connect" { // three things that people may mean by it
-				hint = "%[1]s sql NAME for a session, %[1]s port-forward NAME for a local port, %[1]s connection-string NAME for an application"
+				hint = "%[1]s sql NAME for a session, %[1]s port-forward NAME for a local port, " +
+					"%[1]s connection-string NAME for an application"
 			}
 			return exit.Errorf(exit.Usage, fmt.Sprintf(hint, name), "unknown verb %q", args[0])
 		},
@@ -125,7 +126,8 @@ Every verb works in the namespace of the current context unless you set -n.`,
 			case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
 				s.Color = m
 			default:
-				return exit.Errorf(exit.Usage, "use auto, always or never", "--color must be auto, always or never, got %q", color)
+				return exit.Errorf(exit.Usage, "use auto, always or never",
+					"--color must be auto, always or never, got %q", color)
 			}
 			if before != nil {
 				if err := before(c, args); err != nil {

@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// ErrLeadershipLost means that this process was the leader and has lost the leader Lease, so another one may be leading. The
-// caller must restart the process.
+// ErrLeadershipLost means that this process was the leader and has lost the leader Lease, so another one may be
+// leading. The caller must restart the process.
 var ErrLeadershipLost = errors.New("the leader Lease could not be renewed in time")
 
 const (
@@ -25,8 +25,8 @@ const (
 	askAPILimit = 3 * time.Second
 )
 
-// awaitAPI blocks until the API server responds, and passes the liveness probe meanwhile. A process that exited instead would
-// be in the kubelet's restart back-off, for minutes, when the API server returns and a failover is due.
+// awaitAPI blocks until the API server responds, and passes the liveness probe meanwhile. A process that exited instead
+// would be in the kubelet's restart back-off, for minutes, when the API server returns and a failover is due.
 func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Logger) error {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = askAPILimit
@@ -81,8 +81,8 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	}, nil
 }
 
-// again replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet does
-// not count a container restart. It returns only on failure.
+// again replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet
+// does not count a container restart. It returns only on failure.
 func again() error {
 	program, err := os.Executable()
 	if err != nil {

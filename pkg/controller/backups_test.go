@@ -47,7 +47,10 @@ func newBackupLab(t *testing.T) *backupLab {
 	a := needAPIServer(t)
 	l := &backupLab{apiServer: a, t: t, ns: a.namespace(t), clock: clocktesting.NewFakeClock(time.Now())}
 	a.running(t, l.ns, "")
-	a.createSecret(t, l.ns, "keys", map[string]string{backup.KeyAccessKeyID: "id", backup.KeySecretAccessKey: "first-key\n"})
+	a.createSecret(t, l.ns, "keys", map[string]string{
+		backup.KeyAccessKeyID:     "id",
+		backup.KeySecretAccessKey: "first-key\n",
+	})
 	l.restart()
 	return l
 }
@@ -98,7 +101,10 @@ func (a apiServer) backupPolicy(t *testing.T, ns string) *backup.Policy {
 func (a apiServer) managerConfig(t *testing.T, ns string) config.Config {
 	t.Helper()
 	var m corev1.ConfigMap
-	if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: v1alpha1.ConfigMapName("shop")}, &m); err != nil {
+	if err := a.cli.Get(t.Context(), client.ObjectKey{
+		Namespace: ns,
+		Name:      v1alpha1.ConfigMapName("shop"),
+	}, &m); err != nil {
 		t.Fatal(err)
 	}
 	c, err := config.Parse([]byte(m.Data[config.Key]))
@@ -146,7 +152,9 @@ func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 	if err != nil || p.Recipient != identity.Recipient().String() || len(key.OwnerReferences) > 0 {
 		t.Errorf("the recovery key: %v, recipient %s, owners %v", err, p.Recipient, key.OwnerReferences)
 	}
-	if c := l.credentials(); p.LogIntervalSeconds != 300 || c.SecretAccessKey != "first-key" || c.For.S3.Bucket != "sql" {
+	if c := l.credentials(); p.LogIntervalSeconds != 300 ||
+		c.SecretAccessKey != "first-key" ||
+		c.For.S3.Bucket != "sql" {
 		t.Errorf("%+v, %v", p, c)
 	}
 	l.expect(v1alpha1.ConditionBackupsHealthy, v1alpha1.ReasonAsExpected, "no backup to Amazon S3 is overdue")
@@ -170,7 +178,9 @@ func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 	}
 	l.deleteSecret(t, l.ns, "shop-recovery")
 	l.change(withStore)
-	if now := l.policy(); now.Archive != p.Archive || now.Recipient == p.Recipient || l.count("Warning RecoveryKeyReplaced") != 1 {
+	if now := l.policy(); now.Archive != p.Archive ||
+		now.Recipient == p.Recipient ||
+		l.count("Warning RecoveryKeyReplaced") != 1 {
 		t.Errorf("%+v\n%q", now, l.events.all())
 	}
 	if l.count(v1alpha1.EventPodReplaced)+l.count("-key") > 0 {
@@ -198,8 +208,13 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 			a.createSecret(t, ns, c.secret, keys)
 		}
 		for _, o := range []client.Object{
-			&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "ca"}, Data: map[string]string{"ca.crt": "text"}},
-			object(t, "kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: {bucket: sql, "+c.s3+"}}, "+c.more+"}}", ns),
+			&corev1.ConfigMap{
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "ca"},
+				Data:       map[string]string{"ca.crt": "text"},
+			},
+			object(t,
+				"kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: "+
+					"{bucket: sql, "+c.s3+"}}, "+c.more+"}}", ns),
 		} {
 			if err := a.cli.Create(t.Context(), o); err != nil {
 				t.Fatal(err)
@@ -208,10 +223,14 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 		r, _ := instanceReconciler(a.cli, a.cli)
 		pass(t, r, ns, "shop", 2)
 		conditions := a.instance(t, ns, "shop").Status.Conditions
-		if got := status.FindCondition(conditions, v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(got.Message, says) {
+		if got := status.FindCondition(conditions,
+			v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonInvalidSpec ||
+			!strings.Contains(got.Message, says) {
 			t.Errorf("%s: got %s: %s", says, got.Reason, got.Message)
 		}
-		if len(a.pods(t, ns)) != 1 || a.backupPolicy(t, ns) != nil || status.FindCondition(conditions, v1alpha1.ConditionBackupsHealthy).Status != metav1.ConditionFalse {
+		if len(a.pods(t, ns)) != 1 ||
+			a.backupPolicy(t, ns) != nil ||
+			status.FindCondition(conditions, v1alpha1.ConditionBackupsHealthy).Status != metav1.ConditionFalse {
 			t.Errorf("%s: want a pod, no policy, and backups that are not healthy", says)
 		}
 		if c.secret != "" && len(a.secret(t, ns, c.secret).Data) != len(keys) {
@@ -236,13 +255,19 @@ func TestAConflictStartsOneNewArchiveThatThePVCsRemember(t *testing.T) {
 		t.Fatalf("%s, %s: %q", first, second, l.events.all())
 	}
 	// Only the PVCs are left, as when the group is recreated.
-	if err := l.cli.Status().Patch(t.Context(), l.group(t, l.ns, "shop"), client.RawPatch("application/merge-patch+json", []byte(`{"status":{"backup":null}}`))); err != nil {
+	if err := l.cli.Status().Patch(t.Context(), l.group(t, l.ns, "shop"),
+		client.RawPatch("application/merge-patch+json", []byte(`{"status":{"backup":null}}`))); err != nil {
 		t.Fatal(err)
 	}
-	l.patch(t, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: v1alpha1.ConfigMapName("shop")}}, `{"data":{"instance.json":`+l.configWithoutPolicy()+`}}`)
+	l.patch(
+		t,
+		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: v1alpha1.ConfigMapName("shop")}},
+		`{"data":{"instance.json":`+l.configWithoutPolicy()+`}}`,
+	)
 	l.restart()
 	l.settle()
-	if s := l.group(t, l.ns, "shop").Status.Backup; s.Archive != second || !slices.Equal(s.EarlierArchives, []string{first}) {
+	if s := l.group(t, l.ns, "shop").Status.Backup; s.Archive != second ||
+		!slices.Equal(s.EarlierArchives, []string{first}) {
 		t.Errorf("%+v", s)
 	}
 	l.expect(v1alpha1.ConditionBackupsHealthy, v1alpha1.ReasonBackupConflict, second)
@@ -342,7 +367,9 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: {bucket: sql}}}}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: "+
+			"{bucket: sql}}}}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := instanceReconciler(a.cli, a.cli)
@@ -351,9 +378,15 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) { s.PodIP = "127.0.0.1" })
 	archive := a.backupPolicy(t, ns).Archive
 	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: archive, Known: true, Databases: 1}}, nil
+		return ag.Manager{
+			Reach:   ag.ReachOK,
+			Level:   ag.ManagerLevel,
+			Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: archive, Known: true, Databases: 1},
+		}, nil
 	}
-	r.Phases.Backups.Tasks = taskFunc(func(context.Context, ag.Task) (ag.TaskAnswer, error) { return ag.TaskAnswer{State: ag.TaskDone}, nil })
+	r.Phases.Backups.Tasks = taskFunc(func(context.Context, ag.Task) (ag.TaskAnswer, error) {
+		return ag.TaskAnswer{State: ag.TaskDone}, nil
+	})
 	a.patch(t, a.instance(t, ns, "shop"), requestPatch("b1", v1alpha1.RequestBackup))
 	pass(t, r, ns, "shop", 1)
 	r.Phases.Backups.Wait()

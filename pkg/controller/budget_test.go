@@ -22,7 +22,9 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	report := healthyReport("shop-0")
-	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{
+		answer: func(ag.Key) (agops.Report, error) { return report, nil },
+	})
 	clock := clocktesting.NewFakeClock(time.Now())
 	r.Clock = clock
 	must := func(stay int, when string) {
@@ -35,7 +37,8 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 		if b.Spec.MinAvailable.IntValue() != stay {
 			t.Errorf("%s: %s pods must stay, want %d", when, b.Spec.MinAvailable, stay)
 		}
-		if why := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; strings.Contains(why, "until shop-2 can take over, for at most 10m") != (stay == 3) {
+		if why := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; strings.Contains(why,
+			"until shop-2 can take over, for at most 10m") != (stay == 3) {
 			t.Errorf("%s: the budget says %q", when, why)
 		}
 	}

@@ -28,8 +28,8 @@ func NewScheme() (*runtime.Scheme, error) {
 	return s, nil
 }
 
-// cacheOptions restricts the cache to the given namespaces, if any. Objects that the operator creates are cached only if they
-// have its label, so other Secrets are never listed into this process. Nodes are reduced by slimNode.
+// cacheOptions restricts the cache to the given namespaces, if any. Objects that the operator creates are cached only
+// if they have its label, so other Secrets are never listed into this process. Nodes are reduced by slimNode.
 func cacheOptions(namespaces []string) cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(labels.Set{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})}
 	o := cache.Options{
@@ -40,7 +40,11 @@ func cacheOptions(namespaces []string) cache.Options {
 	}
 	for _, obj := range []client.Object{
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.Secret{}, &corev1.ConfigMap{}, &corev1.Service{},
-		&corev1.ServiceAccount{}, &rbacv1.Role{}, &rbacv1.RoleBinding{}, &policyv1.PodDisruptionBudget{}, &coordinationv1.Lease{},
+		&corev1.ServiceAccount{},
+		&rbacv1.Role{},
+		&rbacv1.RoleBinding{},
+		&policyv1.PodDisruptionBudget{},
+		&coordinationv1.Lease{},
 	} {
 		o.ByObject[obj] = ours
 	}
@@ -53,8 +57,8 @@ func cacheOptions(namespaces []string) cache.Options {
 	return o
 }
 
-// slimNode keeps only the fields of a node that can prove that a pod has stopped, or that say which pods it takes. It drops
-// images and addresses.
+// slimNode keeps only the fields of a node that can prove that a pod has stopped, or that say which pods it takes. It
+// drops images and addresses.
 func slimNode(o any) (any, error) {
 	n, ok := o.(*corev1.Node)
 	if !ok {

@@ -35,7 +35,11 @@ func extract(list client.ObjectList) ([]client.Object, error) {
 
 func (a apiServer) storageClass(t *testing.T, expand bool) string {
 	t.Helper()
-	c := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "class-"}, Provisioner: "example.com/none", AllowVolumeExpansion: ptr.To(expand)}
+	c := &storagev1.StorageClass{
+		ObjectMeta:           metav1.ObjectMeta{GenerateName: "class-"},
+		Provisioner:          "example.com/none",
+		AllowVolumeExpansion: ptr.To(expand),
+	}
 	if err := a.cli.Create(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
@@ -50,12 +54,24 @@ func (a apiServer) bind(t *testing.T, ns, name string) {
 		t.Fatal(err)
 	}
 	size := claim.Spec.Resources.Requests[corev1.ResourceStorage]
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{GenerateName: "volume-"}, Spec: corev1.PersistentVolumeSpec{
-		Capacity: corev1.ResourceList{corev1.ResourceStorage: size}, AccessModes: claim.Spec.AccessModes,
-		PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete, StorageClassName: *claim.Spec.StorageClassName,
-		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: "example.com", VolumeHandle: string(claim.UID)}},
-		ClaimRef:               &corev1.ObjectReference{Kind: "PersistentVolumeClaim", Namespace: ns, Name: name, UID: claim.UID},
-	}}
+	volume := &corev1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{GenerateName: "volume-"},
+		Spec: corev1.PersistentVolumeSpec{
+			Capacity:                      corev1.ResourceList{corev1.ResourceStorage: size},
+			AccessModes:                   claim.Spec.AccessModes,
+			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
+			StorageClassName:              *claim.Spec.StorageClassName,
+			PersistentVolumeSource: corev1.PersistentVolumeSource{
+				CSI: &corev1.CSIPersistentVolumeSource{Driver: "example.com", VolumeHandle: string(claim.UID)},
+			},
+			ClaimRef: &corev1.ObjectReference{
+				Kind:      "PersistentVolumeClaim",
+				Namespace: ns,
+				Name:      name,
+				UID:       claim.UID,
+			},
+		},
+	}
 	if err := a.cli.Create(t.Context(), volume); err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
-// NewCommand returns the command `controller`, which the operator's Deployment runs. It is hidden from the plugin's help.
+// NewCommand returns the command `controller`, which the operator's Deployment runs. It is hidden from
+// the plugin's help.
 // forward is Options.Forward.
 func NewCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.Command {
 	cmd := &cobra.Command{
@@ -38,7 +39,8 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Reconcile availability groups and instances",
-		Long: "Reconcile availability groups and instances. For availability groups, this is the external cluster manager.\n\n" +
+		Long: "Reconcile availability groups and instances. For availability groups, " +
+			"this is the external cluster manager.\n\n" +
 			"The cluster is the one that KUBECONFIG names, or else that of the pod's service account.",
 		Example: "  kubectl-mssql controller run --operator-image=example.com/kubectl-mssql:0.1.0",
 		Args:    cobra.NoArgs,

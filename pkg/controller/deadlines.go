@@ -13,8 +13,8 @@ import (
 // Deadlines of calls to the API server. The lists and watches that fill the caches have none.
 const (
 	readLimit = 5 * time.Second
-	// writeLimit is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when the API
-	// server ignores a webhook that hangs.
+	// writeLimit is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when
+	// the API server ignores a webhook that hangs.
 	writeLimit = 15 * time.Second
 )
 
@@ -43,7 +43,11 @@ func limitReads(mgr ctrl.Manager) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	reader, err := client.New(mgr.GetConfig(), client.Options{HTTPClient: h, Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
+	reader, err := client.New(mgr.GetConfig(), client.Options{
+		HTTPClient: h,
+		Scheme:     mgr.GetScheme(),
+		Mapper:     mgr.GetRESTMapper(),
+	})
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}

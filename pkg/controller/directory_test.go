@@ -27,7 +27,10 @@ func (a apiServer) setKeytab(t *testing.T, ns string, file []byte) {
 	if a.secret(t, ns, "keytab") != nil {
 		a.deleteSecret(t, ns, "keytab")
 	}
-	if err := a.cli.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "keytab"}, Data: map[string][]byte{"file": file}}); err != nil {
+	if err := a.cli.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "keytab"},
+		Data:       map[string][]byte{"file": file},
+	}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -38,7 +41,8 @@ func (a apiServer) replacesAPod(t *testing.T, ns string) bool {
 
 func (a apiServer) directorySays(t *testing.T, ns string, want metav1.ConditionStatus, text string) {
 	t.Helper()
-	if got := a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured); got.Status != want || !strings.Contains(got.Message, text) {
+	if got := a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured); got.Status != want ||
+		!strings.Contains(got.Message, text) {
 		t.Errorf("want %q, got %+v", text, got)
 	}
 }
@@ -51,8 +55,11 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 	a.setKeytab(t, ns, keytabs.Usable(t, name, 2))
 	r, _ := a.running(t, ns, inDomain+", tls: {dnsNames: [sql.corp.test, '*.corp.test']}")
 	st := a.group(t, ns, "shop").Status.ActiveDirectory
-	if !desired.MountsDirectory(a.pod(t, ns, "shop-0")) || st.KeyVersion != 2 || !slices.Equal(st.ServicePrincipals, []string{name}) ||
-		slices.Contains(st.MissingServicePrincipals, name) || st.MissingServicePrincipals[len(st.MissingServicePrincipals)-1] != "MSSQLSvc/sql.corp.test:1433" {
+	if !desired.MountsDirectory(a.pod(t, ns, "shop-0")) ||
+		st.KeyVersion != 2 ||
+		!slices.Equal(st.ServicePrincipals, []string{name}) ||
+		slices.Contains(st.MissingServicePrincipals, name) ||
+		st.MissingServicePrincipals[len(st.MissingServicePrincipals)-1] != "MSSQLSvc/sql.corp.test:1433" {
 		t.Fatalf("%+v", st)
 	}
 	good := keytabs.Usable(t, name, 3)
@@ -62,13 +69,32 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 		says   string
 	}{
 		{do: func() { a.setKeytab(t, ns, good) }, status: metav1.ConditionTrue, says: "key version 3"},
-		{do: func() { a.setKeytab(t, ns, good[:len(good)-5]) }, status: metav1.ConditionFalse, says: "not a whole keytab"},
-		{do: func() { a.deleteSecret(t, ns, "keytab") }, status: metav1.ConditionFalse, says: "there is no Secret keytab"},
+		{
+			do:     func() { a.setKeytab(t, ns, good[:len(good)-5]) },
+			status: metav1.ConditionFalse,
+			says:   "not a whole keytab",
+		},
+		{
+			do:     func() { a.deleteSecret(t, ns, "keytab") },
+			status: metav1.ConditionFalse,
+			says:   "there is no Secret keytab",
+		},
 		{do: func() { a.setKeytab(t, ns, good) }, status: metav1.ConditionTrue, says: "key version 3"},
-		{do: func() { a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"other"}}}`) }, status: metav1.ConditionFalse, says: "no key of other@CORP.TEST"},
-		{do: func() {
-			a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"sqluser","keytabSecretRef":{"name":"shop-active-directory","key":"mssql.keytab"}}}}`)
-		}, status: metav1.ConditionFalse, says: "name one of your own"},
+		{
+			do:     func() { a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"other"}}}`) },
+			status: metav1.ConditionFalse,
+			says:   "no key of other@CORP.TEST",
+		},
+		{
+			do: func() {
+				a.patch(t, a.group(
+					t, ns, "shop",
+				),
+					`{"spec":{"activeDirectory":{"account":"sqluser","keytabSecretRef":{"name":"shop-active-directory","key":"mssql.keytab"}}}}`)
+			},
+			status: metav1.ConditionFalse,
+			says:   "name one of your own",
+		},
 	} {
 		step.do()
 		pass(t, r, ns, "shop", replaceLimit)
@@ -82,9 +108,16 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 	if pass(t, r, ns, "shop", replaceLimit); a.replacesAPod(t, ns) {
 		t.Fatal("a pod with one of the last copies of the keytab is replaced")
 	}
-	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"domainControllers":["dc.corp.test"],"keytabSecretRef":{"name":"keytab","key":"file"}}}}`)
+	a.patch(
+		t,
+		a.group(
+			t, ns, "shop",
+		),
+		`{"spec":{"activeDirectory":{"domainControllers":["dc.corp.test"],"keytabSecretRef":{"name":"keytab","key":"file"}}}}`,
+	)
 	pass(t, r, ns, "shop", replaceLimit)
-	if !strings.Contains(string(a.secret(t, ns, keytabCopy).Data[directory.FileKrb5]), "kdc = dc.corp.test") || !a.replacesAPod(t, ns) {
+	if !strings.Contains(string(a.secret(t, ns, keytabCopy).Data[directory.FileKrb5]), "kdc = dc.corp.test") ||
+		!a.replacesAPod(t, ns) {
 		t.Error("a new domain controller does not reach the pods")
 	}
 }
@@ -114,7 +147,13 @@ func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	r, _ := a.running(t, ns, "")
-	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"realm":"CORP.TEST","account":"sqluser","keytabSecretRef":{"name":"keytab","key":"file"}}}}`)
+	a.patch(
+		t,
+		a.group(
+			t, ns, "shop",
+		),
+		`{"spec":{"activeDirectory":{"realm":"CORP.TEST","account":"sqluser","keytabSecretRef":{"name":"keytab","key":"file"}}}}`,
+	)
 	a.setKeytab(t, ns, []byte("text"))
 	pass(t, r, ns, "shop", replaceLimit)
 	a.directorySays(t, ns, metav1.ConditionFalse, "not a whole keytab")
@@ -122,7 +161,8 @@ func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	a.createSecret(t, ns, keytabCopy, map[string]string{directory.FileDomain: `{"account":"mine"}`})
 	a.setKeytab(t, ns, keytabs.Usable(t, "MSSQLSvc/a:1433", 2))
 	pass(t, r, ns, "shop", replaceLimit)
-	if a.directorySays(t, ns, metav1.ConditionFalse, "delete or rename"); len(a.secret(t, ns, keytabCopy).Data) != 1 || a.replacesAPod(t, ns) {
+	if a.directorySays(t, ns, metav1.ConditionFalse, "delete or rename"); len(a.secret(t, ns, keytabCopy).Data) != 1 ||
+		a.replacesAPod(t, ns) {
 		t.Fatal("a user's Secret has got the keytab, or a pod is replaced")
 	}
 
@@ -131,7 +171,9 @@ func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	a.directorySays(t, ns, metav1.ConditionTrue, "key version 2")
 	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":null}}`)
 	pass(t, r, ns, "shop", 1)
-	if a.secret(t, ns, keytabCopy) != nil || a.group(t, ns, "shop").Status.ActiveDirectory != nil || a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured).Status == metav1.ConditionTrue {
+	if a.secret(t, ns, keytabCopy) != nil ||
+		a.group(t, ns, "shop").Status.ActiveDirectory != nil ||
+		a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured).Status == metav1.ConditionTrue {
 		t.Error("something is left of the field")
 	}
 }
@@ -145,11 +187,18 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 	}
 	const form = `has the form DOMAIN\name`
 	for spec, refusal := range map[string]string{
-		`type: Windows, name: 'CORP\Domain Users'`: "", `type: SQL`: "", `type: Entra`: "Unsupported value",
-		`type: Windows`: form, `type: Windows, name: ann@corp.test`: form, `type: Windows, name: 'a\b\c'`: form, `name: 'CORP\ann'`: form, `type: SQL, name: 'CORP\ann'`: form,
+		`type: Windows, name: 'CORP\Domain Users'`: "",
+		`type: SQL`:                          "",
+		`type: Entra`:                        "Unsupported value",
+		`type: Windows`:                      form,
+		`type: Windows, name: ann@corp.test`: form,
+		`type: Windows, name: 'a\b\c'`:       form,
+		`name: 'CORP\ann'`:                   form,
+		`type: SQL, name: 'CORP\ann'`:        form,
 		`type: Windows, name: 'CORP\ann', passwordSecretRef: {name: a, key: b}`: "has no password",
 	} {
-		if err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); (refusal == "" && err != nil) || (refusal != "" && !contains(err, refusal)) {
+		if err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); (refusal == "" && err != nil) ||
+			(refusal != "" && !contains(err, refusal)) {
 			t.Errorf("%s: got %v, want %q", spec, err, refusal)
 		}
 	}
@@ -159,7 +208,9 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 	if err := a.cli.Create(t.Context(), w); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.cli.Patch(t.Context(), w, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"type":null}}`))); !contains(err, "neither can change") {
+	if err := a.cli.Patch(t.Context(), w, client.RawPatch(
+		"application/merge-patch+json", []byte(`{"spec":{"type":null}}`),
+	)); !contains(err, "neither can change") {
 		t.Error(err)
 	}
 	l := login("name: web")
@@ -167,7 +218,9 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.patch(t, l, `{"spec":{"type":"SQL"}}`)
-	if err := a.cli.Patch(t.Context(), l, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"type":"Windows"}}`))); !contains(err, "neither can change") {
+	if err := a.cli.Patch(t.Context(), l, client.RawPatch(
+		"application/merge-patch+json", []byte(`{"spec":{"type":"Windows"}}`),
+	)); !contains(err, "neither can change") {
 		t.Error(err)
 	}
 }

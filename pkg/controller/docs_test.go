@@ -35,10 +35,13 @@ func TestOptionsThatCannotWorkAreRefusedTogether(t *testing.T) {
 	o.Namespaces = []string{"a", " "}
 	o.RestInterval = 0
 	err := o.Validate()
-	if !contains(err, "--rest-interval", "--operator-image", "--operator-image-pull-policy", "--log-level", "--log-format", "--leader-election-namespace", "--watch-namespaces") {
+	if !contains(err, "--rest-interval", "--operator-image", "--operator-image-pull-policy", "--log-level",
+		"--log-format", "--leader-election-namespace", "--watch-namespaces") {
 		t.Errorf("%v", err)
 	}
-	good := DefaultOptions(func(k string) string { return map[string]string{"OPERATOR_IMAGE": "x", "POD_NAMESPACE": "y"}[k] })
+	good := DefaultOptions(func(k string) string {
+		return map[string]string{"OPERATOR_IMAGE": "x", "POD_NAMESPACE": "y"}[k]
+	})
 	if err := good.Validate(); err != nil {
 		t.Error(err)
 	}

@@ -19,7 +19,8 @@ import (
 // leaderLock is the name of the leader election's Lease.
 const leaderLock = "kubectl-mssql-controller"
 
-// electedManager returns a manager whose reconcilers start when it has got the leader Lease, unless o turns the election off.
+// electedManager returns a manager whose reconcilers start when it has got the leader Lease, unless o
+// turns the election off.
 func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Manager, error) {
 	if !o.LeaderElect {
 		return ctrl.NewManager(cfg, options)
@@ -33,7 +34,8 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 		return nil, err
 	}
 	stored := &resourcelock.LeaseLock{
-		LeaseMeta: metav1.ObjectMeta{Namespace: o.LeaderNamespace, Name: leaderLock}, Client: leases,
+		LeaseMeta:  metav1.ObjectMeta{Namespace: o.LeaderNamespace, Name: leaderLock},
+		Client:     leases,
 		LockConfig: resourcelock.ResourceLockConfig{Identity: host + "_" + string(uuid.NewUUID())},
 	}
 	lock := leader.NewLock(stored, clock.RealClock{}, ctrl.Log.WithName("leaderelection"))
@@ -48,6 +50,8 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 	if err != nil {
 		return nil, err
 	}
-	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(stored.Identity()) //nolint:staticcheck // the lock takes no other recorder
+	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(
+		stored.Identity(),
+	) //nolint:staticcheck // the lock takes no other recorder
 	return mgr, mgr.Add(lock)
 }

@@ -35,13 +35,25 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 		m := &r.Manager
 		newest := l.copied
 		if r.Name == "shop-0" && c.Encryption != nil {
-			newest, m.Encryption = l.newest, &ag.Encryption{Policy: c.Encryption.Digest(), Encrypted: 1, Pending: l.pending}
+			newest, m.Encryption = l.newest, &ag.Encryption{
+				Policy:    c.Encryption.Digest(),
+				Encrypted: 1,
+				Pending:   l.pending,
+			}
 		}
-		m.Keys = &ag.Keys{Held: strings.Fields(newest), Newest: ag.NewestCertificate{Thumbprint: newest, Expires: l.expires}}
+		m.Keys = &ag.Keys{
+			Held:   strings.Fields(newest),
+			Newest: ag.NewestCertificate{Thumbprint: newest, Expires: l.expires},
+		}
 		if p := c.Backup; p != nil {
 			m.Archive.Place = p.Store.Digest()
 			m.Archive.Encryption = backup.Encryption{
-				Certificate: p.Encryptor, Held: p.Encrypt && p.Encryptor == "", Plain: l.plain, Saved: l.saved, Recipient: p.Recipient, Unsaved: l.unsaved,
+				Certificate: p.Encryptor,
+				Held:        p.Encrypt && p.Encryptor == "",
+				Plain:       l.plain,
+				Saved:       l.saved,
+				Recipient:   p.Recipient,
+				Unsaved:     l.unsaved,
 			}
 		}
 		switch r.Name {
@@ -63,18 +75,23 @@ func (l *encryptionLab) is(certificate, reason, says string) {
 		pass(l.t, l.r, l.ns, "shop", 1)
 		approved := cmp.Or(l.group(l.t, l.ns, "shop").Status.Encryption, &v1alpha1.EncryptionStatus{}).Certificate
 		c := l.condition(l.t, l.ns, v1alpha1.ConditionEncrypted)
-		if approved == certificate && l.managerConfig(l.t, l.ns).Encryption.Certificate == certificate && c.Reason == reason && strings.Contains(c.Message, says) {
+		if approved == certificate &&
+			l.managerConfig(l.t, l.ns).Encryption.Certificate == certificate &&
+			c.Reason == reason &&
+			strings.Contains(c.Message, says) {
 			return
 		}
 	}
 	l.expect(v1alpha1.ConditionEncrypted, reason, says)
-	l.t.Fatalf("the instance managers may use %q, want %q", l.managerConfig(l.t, l.ns).Encryption.Certificate, certificate)
+	l.t.Fatalf("the instance managers may use %q, want %q",
+		l.managerConfig(l.t, l.ns).Encryption.Certificate, certificate)
 }
 
 func (l *encryptionLab) change(patch string) { l.patch(l.t, l.group(l.t, l.ns, "shop"), patch) }
 
 func (l *encryptionLab) markSaved() {
-	l.patch(l.t, l.secret(l.t, l.ns, "shop-recovery"), `{"metadata":{"annotations":{"`+v1alpha1.AnnotationRecoveryKeySaved+`":"true"}}}`)
+	l.patch(l.t, l.secret(l.t, l.ns, "shop-recovery"),
+		`{"metadata":{"annotations":{"`+v1alpha1.AnnotationRecoveryKeySaved+`":"true"}}}`)
 }
 
 func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T) {
@@ -165,7 +182,10 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	l.change(`{"spec":{"encryption":null,"backup":{"encryption":null}}}`)
 	l.settle()
 	s := l.group(t, l.ns, "shop").Status
-	if c := l.managerConfig(t, l.ns); c.Encryption != nil || c.Backup.Encryptor != "" || s.Encryption != nil || meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionEncrypted) != nil {
+	if c := l.managerConfig(t, l.ns); c.Encryption != nil ||
+		c.Backup.Encryptor != "" ||
+		s.Encryption != nil ||
+		meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionEncrypted) != nil {
 		t.Errorf("something is left: %+v, %+v", c.Encryption, s.Encryption)
 	}
 }
@@ -224,7 +244,10 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	status, err := json.Marshal(l.group(t, l.ns, "shop").Status)
 	const pvkInBase64 = "HvG1s"
 	shown := string(status) + strings.Join(l.events.all(), "")
-	if p := l.policy(); p.Encryptor != "" || err != nil || strings.Contains(shown, "-password") || strings.Contains(shown, pvkInBase64) {
+	if p := l.policy(); p.Encryptor != "" ||
+		err != nil ||
+		strings.Contains(shown, "-password") ||
+		strings.Contains(shown, pvkInBase64) {
 		t.Errorf("backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
 	}
 }

@@ -30,13 +30,25 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *pace.Pacer) 
 		dial = o.Forward(mgr.GetConfig())
 	}
 	return wiring.New(wiring.Options{
-		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Clock: clk,
-		Identity: "controller/" + o.Identity, Rotate: true, KeepManagers: true, Dial: dial, FailoverOnly: leader.InDoubt,
-		RestInterval: o.RestInterval, GlanceBySQL: o.GlanceBySQL, Wake: pacer.Wake, Glanced: pacer.Metrics.CountGlance,
-		Progress: func(d agops.Done) { logDone(log, d) },
+		Client:       mgr.GetClient(),
+		Reader:       mgr.GetAPIReader(),
+		Clock:        clk,
+		Identity:     "controller/" + o.Identity,
+		Rotate:       true,
+		KeepManagers: true,
+		Dial:         dial,
+		FailoverOnly: leader.InDoubt,
+		RestInterval: o.RestInterval,
+		GlanceBySQL:  o.GlanceBySQL,
+		Wake:         pacer.Wake,
+		Glanced:      pacer.Metrics.CountGlance,
+		Progress:     func(d agops.Done) { logDone(log, d) },
 		Doubt: func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness) {
-			if err := group.WithdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, w, clk.Now(), unready...); err != nil && ctx.Err() == nil {
-				log.Info("failed: update the condition Available", "namespace", key.Namespace, "group", key.Name, "error", err.Error())
+			if err := group.WithdrawAvailable(
+				ctx, mgr.GetAPIReader(), mgr.GetClient(), key, w, clk.Now(), unready...,
+			); err != nil && ctx.Err() == nil {
+				log.Info("failed: update the condition Available",
+					"namespace", key.Namespace, "group", key.Name, "error", err.Error())
 			}
 		},
 	})
@@ -44,7 +56,9 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *pace.Pacer) 
 
 // logDone logs one action of the engine, whether it succeeded or failed.
 func logDone(log logr.Logger, d agops.Done) {
-	log = log.WithValues("namespace", d.Key.Namespace, "group", d.Key.Name, "took", d.Took.Round(time.Millisecond).String())
+	log = log.WithValues(
+		"namespace", d.Key.Namespace, "group", d.Key.Name, "took", d.Took.Round(time.Millisecond).String(),
+	)
 	if d.Err != nil {
 		log.Info("failed: "+d.What, "error", d.Err.Error())
 		return

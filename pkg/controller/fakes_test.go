@@ -82,8 +82,19 @@ func (r *recorder) all() []string {
 // is there.
 func groupReconciler(cli client.Client, live client.Reader, engine group.Engine) (*group.Reconciler, *recorder) {
 	rec := &recorder{}
-	c := &kube.Client{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
-	settings := phases.Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
+	c := &kube.Client{
+		Client:   cli,
+		Live:     live,
+		Scheme:   cli.Scheme(),
+		Recorder: rec,
+		Clock:    clock.RealClock{},
+		Ends:     workload.NewEnds(),
+	}
+	settings := phases.Settings{
+		OperatorImage:      "example.com/operator:1",
+		OperatorPullPolicy: corev1.PullIfNotPresent,
+		ClusterDomain:      desired.DefaultDomain,
+	}
 	return &group.Reconciler{Client: c, Phases: phases.New(c, settings), Engine: engine}, rec
 }
 
@@ -134,7 +145,10 @@ func (a apiServer) createGroup(t *testing.T, ns, name, password string) *v1alpha
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	g.Spec.AcceptEula = "Y"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Spec.SAPasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "sa"}, Key: "SA_PASSWORD"}
+	g.Spec.SAPasswordSecretRef = &corev1.SecretKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: "sa"},
+		Key:                  "SA_PASSWORD",
+	}
 	// As a user's manifest: what is left out is left to the defaults of the schema.
 	m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(g)
 	if err != nil {
@@ -146,7 +160,8 @@ func (a apiServer) createGroup(t *testing.T, ns, name, password string) *v1alpha
 	}
 	u := object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: "+name+"}\n", ns)
 	u.Object["spec"] = map[string]any{
-		"acceptEula": "Y", "replicas": []any{map[string]any{}, map[string]any{}, map[string]any{}},
+		"acceptEula":          "Y",
+		"replicas":            []any{map[string]any{}, map[string]any{}, map[string]any{}},
 		"saPasswordSecretRef": spec["saPasswordSecretRef"],
 	}
 	if err := a.cli.Create(t.Context(), u); err != nil {
@@ -166,7 +181,10 @@ func (a apiServer) group(t *testing.T, ns, name string) *v1alpha1.SQLServerAvail
 
 func (a apiServer) createSecret(t *testing.T, ns, name string, data map[string]string) {
 	t.Helper()
-	if err := a.cli.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, StringData: data}); err != nil {
+	if err := a.cli.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+		StringData: data,
+	}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -209,7 +227,10 @@ func (a apiServer) run(t *testing.T, ns, name, node string) {
 		t.Fatal(err)
 	}
 	if pod.Spec.NodeName == "" {
-		b := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
+		b := &corev1.Binding{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+			Target:     corev1.ObjectReference{Kind: "Node", Name: node},
+		}
 		if err := a.cli.SubResource("binding").Create(t.Context(), pod, b); err != nil {
 			t.Fatal(err)
 		}
@@ -220,8 +241,13 @@ func (a apiServer) run(t *testing.T, ns, name, node string) {
 	a.podStatus(t, pod, func(s *corev1.PodStatus) {
 		s.Phase = corev1.PodRunning
 		s.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-		s.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, Ready: true, Image: "x", ImageID: "x",
-			State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}}}
+		s.ContainerStatuses = []corev1.ContainerStatus{{
+			Name:    v1alpha1.ContainerName,
+			Ready:   true,
+			Image:   "x",
+			ImageID: "x",
+			State:   corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}},
+		}}
 	})
 }
 
@@ -244,8 +270,12 @@ func (a apiServer) end(t *testing.T, ns, name string) {
 	a.podStatus(t, pod, func(s *corev1.PodStatus) {
 		s.Phase = corev1.PodSucceeded
 		s.Conditions = nil
-		s.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, Image: "x", ImageID: "x",
-			State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}}}}
+		s.ContainerStatuses = []corev1.ContainerStatus{{
+			Name:    v1alpha1.ContainerName,
+			Image:   "x",
+			ImageID: "x",
+			State:   corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}},
+		}}
 	})
 }
 
@@ -282,7 +312,10 @@ func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 		slice.AddressType = discoveryv1.AddressTypeIPv4
 		slice.Endpoints = nil
 		for _, name := range pods {
-			slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name}})
+			slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
+				Addresses: []string{"10.0.0.1"},
+				TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name},
+			})
 		}
 		return nil
 	})

@@ -23,8 +23,11 @@ type field struct {
 
 // kubernetesOwn are fields whose type is Kubernetes' own: each counts as one value.
 func kubernetesOwn() []string {
-	return []string{"dnsConfig", "hostAliases", "envFrom", "podSecurityContext", "securityContext", "additionalVolumes",
-		"imagePullSecrets", "saPasswordSecretRef", "resources", "additionalEnvVars", "tolerations", "affinity", "topologySpreadConstraints"}
+	return []string{
+		"dnsConfig", "hostAliases", "envFrom", "podSecurityContext", "securityContext", "additionalVolumes",
+		"imagePullSecrets", "saPasswordSecretRef", "resources", "additionalEnvVars", "tolerations", "affinity",
+		"topologySpreadConstraints",
+	}
 }
 
 func fieldsOf(schema map[string]any, path []string, immutable bool) []field {
@@ -48,7 +51,8 @@ func fieldsOf(schema map[string]any, path []string, immutable bool) []field {
 	var out []field
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
 		below, _ := properties[name].(map[string]any)
-		fixed := hasRule(schema, "self."+name+" == oldSelf."+name) || hasRule(schema, "!self."+name+" || has(oldSelf."+name+") && oldSelf."+name)
+		fixed := hasRule(schema, "self."+name+" == oldSelf."+name) ||
+			hasRule(schema, "!self."+name+" || has(oldSelf."+name+") && oldSelf."+name)
 		out = append(out, fieldsOf(below, append(slices.Clone(path), name), immutable || fixed)...)
 	}
 	return out
@@ -102,7 +106,10 @@ func fieldSample(t *testing.T, name string) map[string]any {
 // fill reads a resource of that spec.
 func fill(t *testing.T, resource any, spec map[string]any) {
 	t.Helper()
-	b, err := yaml.Marshal(map[string]any{"metadata": map[string]any{"name": "shop", "namespace": "sales", "uid": "u"}, "spec": spec})
+	b, err := yaml.Marshal(map[string]any{
+		"metadata": map[string]any{"name": "shop", "namespace": "sales", "uid": "u"},
+		"spec":     spec,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

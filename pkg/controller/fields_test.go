@@ -22,7 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// shownElsewhere are the fields that change what the operator does later, or to volumes, or that admission refuses there:
+// shownElsewhere are the fields that change what the operator does later, or to volumes, or that
+// admission refuses there:
 // package and test that show it. A name of one kind alone follows that kind.
 func shownElsewhere() map[string][2]string {
 	refused := [2]string{".", "TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause"}
@@ -31,30 +32,38 @@ func shownElsewhere() map[string][2]string {
 	grows := [2]string{".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota"}
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
 	return map[string][2]string{
-		"storage.dataVolumeSize":                            {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
-		"storage.growth.maxSize":                            {".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota"},
-		"storage.volumes.log.size":                          further,
-		"storage.volumes.log.maxSize":                       grows,
-		"storage.volumes.tempdb.size":                       further,
-		"storage.volumes.tempdb.maxSize":                    grows,
-		"storage.volumes.backup.size":                       further,
-		"storage.volumes.backup.maxSize":                    grows,
-		"storage.reclaimPolicy":                             {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
-		"nodeLoss.afterSeconds":                             {".", "TestNodeLoss_MovesWhenAllVolumesAreDetached"},
-		"monitoringLogin.name":                              {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
-		"monitoringLogin.passwordSecretRef.name":            {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
-		"monitoringLogin.passwordSecretRef.key":             {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
-		"encryption.certificateSecretRef.name":              {".", "TestEncryption_WithTheUsersCertificate"},
-		"encryption.databases":                              {".", "TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster"},
-		"activeDirectory.realm":                             {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
-		"activeDirectory.shortName":                         {".", "TestDirectory_TheShortNameReachesThePodsWithoutARestart"},
-		"activeDirectory.account":                           {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
-		"activeDirectory.keytabSecretRef.name":              {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
-		"activeDirectory.keytabSecretRef.key":               {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
-		"activeDirectory.domainControllers":                 {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
-		"restartWindow.schedule":                            {".", "TestWindow_AChangeWaitsUntilItOpens"},
-		"restartWindow.durationSeconds":                     {".", "TestWindow_WhatDoesNotWait"},
-		"replicas.1.failoverMode":                           {"../sql/decide", "TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted"},
+		"storage.dataVolumeSize": {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
+		"storage.growth.maxSize": {
+			".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota",
+		},
+		"storage.volumes.log.size":               further,
+		"storage.volumes.log.maxSize":            grows,
+		"storage.volumes.tempdb.size":            further,
+		"storage.volumes.tempdb.maxSize":         grows,
+		"storage.volumes.backup.size":            further,
+		"storage.volumes.backup.maxSize":         grows,
+		"storage.reclaimPolicy":                  {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
+		"nodeLoss.afterSeconds":                  {".", "TestNodeLoss_MovesWhenAllVolumesAreDetached"},
+		"monitoringLogin.name":                   {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
+		"monitoringLogin.passwordSecretRef.name": {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
+		"monitoringLogin.passwordSecretRef.key":  {"login", "TestMonitoring_FollowsTheSpecAndTheSecret"},
+		"encryption.certificateSecretRef.name":   {".", "TestEncryption_WithTheUsersCertificate"},
+		"encryption.databases": {
+			".", "TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster",
+		},
+		"activeDirectory.realm": {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"activeDirectory.shortName": {
+			".", "TestDirectory_TheShortNameReachesThePodsWithoutARestart",
+		},
+		"activeDirectory.account":              {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"activeDirectory.keytabSecretRef.name": {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"activeDirectory.keytabSecretRef.key":  {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"activeDirectory.domainControllers":    {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"restartWindow.schedule":               {".", "TestWindow_AChangeWaitsUntilItOpens"},
+		"restartWindow.durationSeconds":        {".", "TestWindow_WhatDoesNotWait"},
+		"replicas.1.failoverMode": {
+			"../sql/decide", "TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted",
+		},
 		"automaticFailover.failoverThresholdSeconds":        decide("failover/returning_primary_gets_the_lease_back"),
 		"automaticFailover.failsafeHoldOffSeconds":          decide("failover/3_6_hold_off_is_over"),
 		"automaticFailover.allowDataLoss":                   decide("failover/allow_data_loss"),
@@ -63,31 +72,41 @@ func shownElsewhere() map[string][2]string {
 		"automaticFailover.minTimeBetweenFailoversSeconds":  decide("failover/3_9_silent_soon_after_a_failover"),
 		"automaticFailover.primaryStabilityWindowSeconds":   decide("switchover/failback_to_the_preferred"),
 		"automaticFailover.crashLoopDelaySeconds":           decide("failover/crash_loop"),
-		"automaticReseed":                                   decide("recover/copy_is_seeded_anew"),
-		"scaleDown":                                         {"../../api/v1alpha1", "TestReplicas_AreThoseThatTheGroupHas"},
-		"preferredPrimary":                                  decide("switchover/failback_to_the_preferred"),
-		"preferredPrimaries":                                decide("switchover/preferred_in_order"),
-		"rollout.majorVersion":                              {"images", "TestUpgrade_WhichPodIsNext"},
-		"maxSwitchoverDelaySeconds":                         decide("switchover/deadline"),
-		"listener.enabled":                                  refused,
-		"listener.fallback":                                 refused,
-		"listener.maxLagSeconds":                            refused,
-		"service.enabled":                                   refused,
-		"service.fallback":                                  refused,
-		"service.maxLagSeconds":                             refused,
-		"SQLServerInstance additionalServices.0.role":       refused,
-		"readOnlyListener.fallback":                         readers,
-		"readOnlyListener.maxLagSeconds":                    readers,
-		"backup.restoreTest.schedule":                       {"restoretest", "TestPass_RunsOnScheduleAndCleansUp"},
-		"backup.restoreTest.maxSize":                        {"restoretest", "TestPass_SkipsWhatCannotRun"},
-		"backup.restoreTest.storageClassName":               {"restoretest", "TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt"},
-		"backup.restoreTest.serviceAccountName":             {"restoretest", "TestInstance_HasTheChosenServiceAccount"},
-		"backup.restoreTest.physicalOnly":                   {"restoretest", "TestPass_MeasuresTheRestore_AndPassesPhysicalOnlyOn"},
-		"backup.restoreTest.timeoutSeconds":                 {"restoretest", "TestPass_FailsWithTheDatabaseAndTheStep"},
-		"tls.dnsNames":                                      {".", "TestFurtherNamesComeIntoTheCertificateWithARollout"},
-		"tls.secretName":                                    {".", "TestAUsersCertificateReachesServersAndClients"},
-		"tls.authoritySecretName":                           {".", "TestAUsersAuthoritySignsTheCertificatesOfServersOnly"},
-		"secondaryConnections":                              {"../sql/agops", "TestSecondaryConnections_FollowTheSpec"},
+		"automaticReseed": decide("recover/copy_is_seeded_anew"),
+		"scaleDown": {
+			"../../api/v1alpha1", "TestReplicas_AreThoseThatTheGroupHas",
+		},
+		"preferredPrimary":                            decide("switchover/failback_to_the_preferred"),
+		"preferredPrimaries":                          decide("switchover/preferred_in_order"),
+		"rollout.majorVersion":                        {"images", "TestUpgrade_WhichPodIsNext"},
+		"maxSwitchoverDelaySeconds":                   decide("switchover/deadline"),
+		"listener.enabled":                            refused,
+		"listener.fallback":                           refused,
+		"listener.maxLagSeconds":                      refused,
+		"service.enabled":                             refused,
+		"service.fallback":                            refused,
+		"service.maxLagSeconds":                       refused,
+		"SQLServerInstance additionalServices.0.role": refused,
+		"readOnlyListener.fallback":                   readers,
+		"readOnlyListener.maxLagSeconds":              readers,
+		"backup.restoreTest.schedule":                 {"restoretest", "TestPass_RunsOnScheduleAndCleansUp"},
+		"backup.restoreTest.maxSize":                  {"restoretest", "TestPass_SkipsWhatCannotRun"},
+		"backup.restoreTest.storageClassName": {
+			"restoretest", "TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt",
+		},
+		"backup.restoreTest.serviceAccountName": {"restoretest", "TestInstance_HasTheChosenServiceAccount"},
+		"backup.restoreTest.physicalOnly": {
+			"restoretest", "TestPass_MeasuresTheRestore_AndPassesPhysicalOnlyOn",
+		},
+		"backup.restoreTest.timeoutSeconds": {"restoretest", "TestPass_FailsWithTheDatabaseAndTheStep"},
+		"tls.dnsNames": {
+			".", "TestFurtherNamesComeIntoTheCertificateWithARollout",
+		},
+		"tls.secretName": {".", "TestAUsersCertificateReachesServersAndClients"},
+		"tls.authoritySecretName": {
+			".", "TestAUsersAuthoritySignsTheCertificatesOfServersOnly",
+		},
+		"secondaryConnections": {"../sql/agops", "TestSecondaryConnections_FollowTheSpec"},
 	}
 }
 
@@ -99,7 +118,10 @@ type made func(t *testing.T, spec, before map[string]any, live bool) map[string]
 // shows what the field does.
 func TestEveryFieldHasAnEffect(t *testing.T) {
 	t.Parallel()
-	for kind, of := range map[string]made{"SQLServerAvailabilityGroup": madeOfGroup, "SQLServerInstance": madeOfInstance} {
+	for kind, of := range map[string]made{
+		"SQLServerAvailabilityGroup": madeOfGroup,
+		"SQLServerInstance":          madeOfInstance,
+	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			everyFieldHasAnEffect(t, kind, of)
@@ -276,14 +298,22 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 	holder := f.Report.Authority.Holder
 	primary.Pod = ag.Pod{Exists: true, UID: holder.PodUID}
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
-	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseOnline, Grouped: true},
-		{Name: "extra", State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 60}}
+	primary.Local.UserDatabases = []ag.UserDatabase{
+		{Name: "orders", State: ag.DatabaseOnline, Grouped: true},
+		{Name: "extra", State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 60},
+	}
 	for _, r := range was.Replicas {
-		primary.Local.Configured = append(primary.Local.Configured, ag.ConfiguredReplica{Server: r.Name, Mode: r.Mode, Readable: r.Readable})
+		primary.Local.Configured = append(primary.Local.Configured, ag.ConfiguredReplica{
+			Server:   r.Name,
+			Mode:     r.Mode,
+			Readable: r.Readable,
+		})
 	}
 	out := texts{}
 	out.add(t, "status", statusOf(f))
-	out.add(t, "statements", (&agops.Setup{}).Plan(f.Report.Policy, f.Report.Memory, f.Report.Snapshot, f.Report.Authority, nil, f.Now).Report)
+	out.add(t, "statements", (&agops.Setup{}).Plan(
+		f.Report.Policy, f.Report.Memory, f.Report.Snapshot, f.Report.Authority, nil, f.Now,
+	).Report)
 	out.objects(t, f.Scope, live)
 	return out
 }

@@ -40,11 +40,17 @@ func TestAChangeOfTheSpecDoesNotInterruptAFirstStart(t *testing.T) {
 				t.Helper()
 				a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) {
 					running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(time.Now().Add(-ago))}
-					s.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, Image: "x", ImageID: "x", State: corev1.ContainerState{Running: running}}}
+					s.ContainerStatuses = []corev1.ContainerStatus{{
+						Name:    v1alpha1.ContainerName,
+						Image:   "x",
+						ImageID: "x",
+						State:   corev1.ContainerState{Running: running},
+					}}
 				})
 			}
 			started(0)
-			if err := a.cli.Patch(t.Context(), u, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"timezone":"Europe/Rome"}}`))); err != nil {
+			if err := a.cli.Patch(t.Context(), u,
+				client.RawPatch(types.MergePatchType, []byte(`{"spec":{"timezone":"Europe/Rome"}}`))); err != nil {
 				t.Fatal(err)
 			}
 			pass(t, c.r, ns, "db", 1)

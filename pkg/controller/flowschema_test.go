@@ -24,14 +24,17 @@ func TestTheFlowSchemaOfTheDocumentationNamesOurAccounts(t *testing.T) {
 		t.Fatal("there is no manifest")
 	}
 	for _, account := range []string{
-		"{namespace: " + manifests.DefaultNamespace + ", name: " + manifests.Name + "}", "name: " + v1alpha1.ServiceAccountName("demo") + "}",
+		"{namespace: " + manifests.DefaultNamespace + ", name: " + manifests.Name + "}",
+		"name: " + v1alpha1.ServiceAccountName("demo") + "}",
 	} {
 		if !strings.Contains(text, account) {
 			t.Errorf("it does not name %s", account)
 		}
 	}
 	a := needAPIServer(t)
-	if err := a.cli.Create(t.Context(), object(t, text, ""), client.DryRunAll, client.FieldValidation("Strict")); err != nil {
+	if err := a.cli.Create(
+		t.Context(), object(t, text, ""), client.DryRunAll, client.FieldValidation("Strict"),
+	); err != nil {
 		t.Error(err)
 	}
 }

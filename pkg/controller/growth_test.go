@@ -21,7 +21,12 @@ type claimPatches struct {
 	count int
 }
 
-func (c *claimPatches) Patch(ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+func (c *claimPatches) Patch(
+	ctx context.Context,
+	obj client.Object,
+	patch client.Patch,
+	opts ...client.PatchOption,
+) error {
 	if text, err := patch.Data(obj); err == nil && strings.Contains(string(text), `"requests":{"storage"`) {
 		c.count++
 	}
@@ -32,15 +37,23 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	a.quota(t, ns, corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("22Gi"), corev1.ResourceServicesLoadBalancers: resource.MustParse("0")},
-		&corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}}}, "exceeded quota")
-	u := object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: 10Gi, growth: {maxSize: 20Gi}, "+
-		"volumes: {log: {size: 10Gi}}, storageClassName: "+a.storageClass(t, true)+"}}", ns)
+	a.quota(t, ns, corev1.ResourceList{
+		corev1.ResourceRequestsStorage:       resource.MustParse("22Gi"),
+		corev1.ResourceServicesLoadBalancers: resource.MustParse("0"),
+	},
+		&corev1.Service{
+			Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}},
+		}, "exceeded quota")
+	u := object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: "+
+			"10Gi, growth: {maxSize: 20Gi}, "+
+			"volumes: {log: {size: 10Gi}}, storageClassName: "+a.storageClass(t, true)+"}}", ns)
 	if err := a.cli.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
 	limit := func(size string) error {
-		return a.cli.Patch(t.Context(), u, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"growth":{"maxSize":"`+size+`"}}}}`)))
+		return a.cli.Patch(t.Context(), u,
+			client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"growth":{"maxSize":"`+size+`"}}}}`)))
 	}
 	if err := limit("9Gi"); !contains(err, "growth.maxSize must be at least dataVolumeSize") {
 		t.Errorf("a limit below the size: %v", err)
@@ -48,9 +61,14 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 	patches := &claimPatches{Client: a.cli}
 	r, _ := instanceReconciler(patches, a.cli)
 	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.LevelDayTwo, Volumes: []ag.VolumeUse{
-			{Kind: "data", TotalBytes: 10 << 30, UsedBytes: 10 << 30}, {Kind: "log", TotalBytes: 10 << 30, UsedBytes: 2 << 30, AvailableBytes: 8 << 30},
-		}}, nil
+		return ag.Manager{
+			Reach: ag.ReachOK,
+			Level: ag.LevelDayTwo,
+			Volumes: []ag.VolumeUse{
+				{Kind: "data", TotalBytes: 10 << 30, UsedBytes: 10 << 30},
+				{Kind: "log", TotalBytes: 10 << 30, UsedBytes: 2 << 30, AvailableBytes: 8 << 30},
+			},
+		}, nil
 	}
 	pass(t, r, ns, "db", 1)
 	a.bind(t, ns, "data-db-0")
@@ -69,10 +87,15 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStoragePressure)
-		if patches.count != attempts || i.Status.Volume.Requested != requested || c.Reason != reason || !strings.Contains(c.Message, text) {
+		if patches.count != attempts ||
+			i.Status.Volume.Requested != requested ||
+			c.Reason != reason ||
+			!strings.Contains(c.Message, text) {
 			t.Fatalf("%d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
 		}
-		if log := i.Status.Volumes[0]; i.Spec.Storage.DataVolumeSize.String() != "10Gi" || log.Requested != "10Gi" || *log.UsedPercent != 20 {
+		if log := i.Status.Volumes[0]; i.Spec.Storage.DataVolumeSize.String() != "10Gi" ||
+			log.Requested != "10Gi" ||
+			*log.UsedPercent != 20 {
 			t.Errorf("the spec has %+v, and the log volume %+v", i.Spec.Storage, log)
 		}
 	}

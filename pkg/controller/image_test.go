@@ -41,21 +41,26 @@ func TestAnImageReachesAServerOnlyAfterItsCheck(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", image: old}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", image: old}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := instanceReconciler(a.cli, a.cli)
 	r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.4165.4", nil }
 	patch := func(text string) {
 		t.Helper()
-		if err := a.cli.Patch(t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
+		if err := a.cli.Patch(
+			t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(text)),
+		); err != nil {
 			t.Fatal(err)
 		}
 		pass(t, r, ns, "db", 2)
 	}
 	expect := func(condition, text, image string) {
 		t.Helper()
-		if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, condition); !strings.Contains(c.Reason+" "+c.Message, text) {
+		if c := status.FindCondition(
+			a.instance(t, ns, "db").Status.Conditions, condition,
+		); !strings.Contains(c.Reason+" "+c.Message, text) {
 			t.Fatalf("want %q: %+v", text, c)
 		}
 		if p := a.pod(t, ns, "db-0"); p == nil || p.DeletionTimestamp != nil || p.Spec.Containers[0].Image != image {
@@ -72,11 +77,17 @@ func TestAnImageReachesAServerOnlyAfterItsCheck(t *testing.T) {
 	}
 
 	patch(`{"spec":{"image":"wrong","timezone":"UTC"}}`)
-	if probe := a.pod(t, ns, "db-probe"); labels.SelectorFromSet(desired.For(a.instance(t, ns, "db")).Selector()).Matches(labels.Set(probe.Labels)) ||
-		probe.Labels[v1alpha1.LabelInstance] != "" || len(probe.Spec.Volumes) != 1 || probe.Spec.Volumes[0].EmptyDir == nil {
+	if probe := a.pod(t, ns, "db-probe"); labels.SelectorFromSet(
+		desired.For(a.instance(t, ns, "db")).Selector(),
+	).Matches(labels.Set(probe.Labels)) ||
+		probe.Labels[v1alpha1.LabelInstance] != "" ||
+		len(probe.Spec.Volumes) != 1 ||
+		probe.Spec.Volumes[0].EmptyDir == nil {
 		t.Errorf("the probe pod looks like a server: %+v", probe)
 	}
-	a.probed(t, ns, "db", corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"}})
+	a.probed(t, ns, "db", corev1.ContainerState{
+		Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"},
+	})
 	pass(t, r, ns, "db", 1)
 	a.probed(t, ns, "db", corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}})
 	pass(t, r, ns, "db", 1)
@@ -93,7 +104,10 @@ func TestAnImageReachesAServerOnlyAfterItsCheck(t *testing.T) {
 	if a.pod(t, ns, "db-probe") != nil {
 		t.Error("the probe pod stays")
 	}
-	for _, c := range [][2]string{{`{\"id\":\"1\",\"kind\":\"restart\"}`, "old"}, {`{\"id\":\"2\",\"kind\":\"restart\",\"upgrade\":true}`, "new"}} {
+	for _, c := range [][2]string{
+		{`{\"id\":\"1\",\"kind\":\"restart\"}`, "old"},
+		{`{\"id\":\"2\",\"kind\":\"restart\",\"upgrade\":true}`, "new"},
+	} {
 		patch(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationRequest + `":"` + c[0] + `"}}}`)
 		a.replaced(t, r, ns, "db-0", node)
 		expect(v1alpha1.ConditionImageReady, "SQL Server 2025", c[1])
@@ -117,7 +131,8 @@ func TestARejectedProbeHoldsAnImageOnlyIfTheImageIsTheCause(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", image: old}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", image: old}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	policy := &imagePolicy{Client: a.cli}
@@ -127,7 +142,8 @@ func TestARejectedProbeHoldsAnImageOnlyIfTheImageIsTheCause(t *testing.T) {
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
 	a.podStatus(t, a.pod(t, ns, "db-0"), withAddress)
 	pass(t, r, ns, "db", 1)
-	if err := a.cli.Patch(t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"image":"foreign"}}`))); err != nil {
+	if err := a.cli.Patch(t.Context(), a.instance(t, ns, "db"),
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":{"image":"foreign"}}`))); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"old", "foreign"} {
@@ -141,7 +157,9 @@ func TestARejectedProbeHoldsAnImageOnlyIfTheImageIsTheCause(t *testing.T) {
 	policy.all = false
 	pass(t, r, ns, "db", 2)
 	c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange)
-	if p := a.pod(t, ns, "db-0"); p == nil || p.DeletionTimestamp != nil || !strings.Contains(c.Message, "kubectl mssql restart db") {
+	if p := a.pod(t, ns, "db-0"); p == nil ||
+		p.DeletionTimestamp != nil ||
+		!strings.Contains(c.Message, "kubectl mssql restart db") {
 		t.Errorf("an image of unknown version does not wait for a person: %+v", c)
 	}
 }

@@ -23,7 +23,8 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 		instance + `[{name: old, s3: {bucket: abc}}]}`:          "",
 		instance + `[{name: old}]}`:                             "exactly one of s3 and azure",
 	} {
-		if err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); (want == "" && err != nil) || (want != "" && !contains(err, want)) {
+		if err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); (want == "" && err != nil) ||
+			(want != "" && !contains(err, want)) {
 			t.Errorf("%s: %v\nwant %q", text, err, want)
 		}
 	}
@@ -32,10 +33,20 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 		t.Fatal(err)
 	}
 	for change, allowed := range map[string]bool{
-		`null`: true, `{"follow":false,"path":""}`: true, `{"follow":true}`: false, `{"path":"a"}`: false, `{"database":"a"}`: false,
-		`{"source":null,"upload":{}}`: false, `{"certificateSecretRef":{"name":"a"}}`: false,
+		`null`:                                  true,
+		`{"follow":false,"path":""}`:            true,
+		`{"follow":true}`:                       false,
+		`{"path":"a"}`:                          false,
+		`{"database":"a"}`:                      false,
+		`{"source":null,"upload":{}}`:           false,
+		`{"certificateSecretRef":{"name":"a"}}`: false,
 	} {
-		err := a.cli.Patch(t.Context(), d.DeepCopy(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"importFrom":`+change+`}}`)), client.DryRunAll)
+		err := a.cli.Patch(
+			t.Context(),
+			d.DeepCopy(),
+			client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"importFrom":`+change+`}}`)),
+			client.DryRunAll,
+		)
 		if (allowed && err != nil) || (!allowed && !contains(err, "importFrom is immutable")) {
 			t.Errorf("%s: %v", change, err)
 		}

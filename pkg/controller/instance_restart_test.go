@@ -47,7 +47,8 @@ func TestAnInstanceIsRestartedOnceForEachOrder(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(),
+		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := instanceReconciler(a.cli, a.cli)
@@ -76,14 +77,18 @@ func TestAnInstanceIsRestartedOnceForEachOrder(t *testing.T) {
 	if got := answer(); got.ID != "r1" || got.Result != v1alpha1.RequestRunning {
 		t.Errorf("%+v", got)
 	}
-	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionTrue {
+	if c := status.FindCondition(
+		a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange,
+	); c.Status != metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
 	a.replaced(t, r, ns, "db-0", node)
 	if got := answer(); got.ID != "r1" || got.Result != v1alpha1.RequestDone || got.CompletedAt == nil {
 		t.Errorf("%+v", got)
 	}
-	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionFalse {
+	if c := status.FindCondition(
+		a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange,
+	); c.Status != metav1.ConditionFalse {
 		t.Errorf("%+v", c)
 	}
 	pass(t, r, ns, "db", 3)
@@ -105,7 +110,8 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	class := a.storageClass(t, true)
-	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " + class + "}}"
+	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " +
+		class + "}}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +122,8 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 	a.run(t, ns, "db-0", node)
 	pass(t, r, ns, "db", 1)
 	i := a.instance(t, ns, "db")
-	if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))); err != nil {
+	if err := a.cli.Patch(t.Context(), i,
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))); err != nil {
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "db", 1)
@@ -127,8 +134,11 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 			t.Fatal(err)
 		}
 		before := claim.DeepCopy()
-		claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{Type: corev1.PersistentVolumeClaimFileSystemResizePending,
-			Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-since))}}
+		claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
+			Type:               corev1.PersistentVolumeClaimFileSystemResizePending,
+			Status:             corev1.ConditionTrue,
+			LastTransitionTime: metav1.NewTime(time.Now().Add(-since)),
+		}}
 		if err := a.cli.Status().Patch(t.Context(), claim, client.MergeFrom(before)); err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +148,10 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 	if p := a.pod(t, ns, "db-0"); p.DeletionTimestamp != nil {
 		t.Fatal("its node had no time to grow the file system")
 	}
-	if v := a.instance(t, ns, "db").Status.Volume; v == nil || v.Requested != "20Gi" || v.Capacity != "10Gi" || v.Message == "" {
+	if v := a.instance(t, ns, "db").Status.Volume; v == nil ||
+		v.Requested != "20Gi" ||
+		v.Capacity != "10Gi" ||
+		v.Message == "" {
 		t.Errorf("%+v", v)
 	}
 	pending(2 * workload.RemountAfter)
@@ -152,12 +165,16 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 		t.Fatal(err)
 	}
 	before := claim.DeepCopy()
-	claim.Status.Conditions, claim.Status.Capacity = nil, corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("20Gi")}
+	claim.Status.Conditions, claim.Status.Capacity = nil, corev1.ResourceList{
+		corev1.ResourceStorage: resource.MustParse("20Gi"),
+	}
 	if err := a.cli.Status().Patch(t.Context(), claim, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "db", 2)
-	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionStorageResizing); c.Reason != v1alpha1.ReasonResizeComplete {
+	if c := status.FindCondition(
+		a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionStorageResizing,
+	); c.Reason != v1alpha1.ReasonResizeComplete {
 		t.Errorf("%+v", c)
 	}
 }

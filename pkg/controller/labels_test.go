@@ -22,11 +22,22 @@ func TestAClaimThatAUserCreatedIsLabeledAndAForeignPodIsNamed(t *testing.T) {
 	ns := a.namespace(t)
 	for _, o := range []client.Object{
 		&corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "data-shop-0", Labels: map[string]string{v1alpha1.LabelInstance: "an-application"}},
-			Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-				Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}}},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: ns,
+				Name:      "data-shop-0",
+				Labels:    map[string]string{v1alpha1.LabelInstance: "an-application"},
+			},
+			Spec: corev1.PersistentVolumeClaimSpec{
+				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+				Resources: corev1.VolumeResourceRequirements{
+					Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")},
+				},
+			},
 		},
-		&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-1"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "x"}}}},
+		&corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-1"},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "x"}}},
+		},
 	} {
 		if err := a.cli.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
@@ -35,10 +46,13 @@ func TestAClaimThatAUserCreatedIsLabeledAndAForeignPodIsNamed(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, _ := groupReconciler(a.cached(t, ns), a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 2)
-	if l := a.claim(t, ns, "data-shop-0").Labels; l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy || l[v1alpha1.LabelReplica] != "shop-0" || l[v1alpha1.LabelInstance] != "an-application" {
+	if l := a.claim(t, ns, "data-shop-0").Labels; l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy ||
+		l[v1alpha1.LabelReplica] != "shop-0" ||
+		l[v1alpha1.LabelInstance] != "an-application" {
 		t.Errorf("labels of the PVC: %v", l)
 	}
-	if c := a.condition(t, ns, v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonNameTaken || !strings.Contains(c.Message, "shop-1") {
+	if c := a.condition(t, ns, v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonNameTaken ||
+		!strings.Contains(c.Message, "shop-1") {
 		t.Errorf("%+v", c)
 	}
 	if l := a.pod(t, ns, "shop-1").Labels; len(l) > 0 {
@@ -53,7 +67,9 @@ func TestALabelThatWasRemovedFromAPodComesBack(t *testing.T) {
 	first, _ := a.running(t, ns, "")
 	r, _ := groupReconciler(a.cached(t, ns), a.cli, first.Engine)
 	before := a.pod(t, ns, "shop-0")
-	for _, label := range []string{v1alpha1.LabelInstance, v1alpha1.LabelComponent, v1alpha1.LabelManagedBy, v1alpha1.LabelAG} {
+	for _, label := range []string{
+		v1alpha1.LabelInstance, v1alpha1.LabelComponent, v1alpha1.LabelManagedBy, v1alpha1.LabelAG,
+	} {
 		a.patch(t, a.pod(t, ns, "shop-0"), `{"metadata":{"labels":{"`+label+`":null}}}`)
 		eventually(t, label+" is back", func(context.Context) (bool, string) {
 			pass(t, r, ns, "shop", 1)
@@ -68,7 +84,8 @@ func TestAGroupIsNotAvailableWhileItsWriteServiceCannotReachThePrimary(t *testin
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	r, _ := a.running(t, ns, "")
-	// With a running clock, status.RouteGrace could end between two passes, and the second would rightly record an outage.
+	// With a running clock, status.RouteGrace could end between two passes, and the second would rightly
+	// record an outage.
 	r.Clock = clocktesting.NewFakePassiveClock(r.Clock.Now())
 	expect := func(when string, want metav1.ConditionStatus, words string) {
 		t.Helper()
@@ -111,14 +128,19 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 	pass(t, r, ns, "shop", 1)
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
 	a.patch(t, a.pod(t, ns, "shop-0"), `{"metadata":{"labels":{"`+v1alpha1.LabelComponent+`":null}}}`)
-	for _, c := range []struct{ paused, reason string }{{paused: "true", reason: v1alpha1.ReasonServiceLeadsElsewhere}, {paused: "false", reason: v1alpha1.ReasonAsExpected}} {
+	for _, c := range []struct{ paused, reason string }{
+		{paused: "true", reason: v1alpha1.ReasonServiceLeadsElsewhere},
+		{paused: "false", reason: v1alpha1.ReasonAsExpected},
+	} {
 		a.patch(t, i, `{"metadata":{"annotations":{"`+v1alpha1.AnnotationPaused+`":"`+c.paused+`"}}}`)
 		pass(t, r, ns, "shop", 1)
 		got := &v1alpha1.SQLServerInstance{}
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), got); err != nil {
 			t.Fatal(err)
 		}
-		if available := status.FindCondition(got.Status.Conditions, v1alpha1.ConditionAvailable); available.Reason != c.reason {
+		if available := status.FindCondition(
+			got.Status.Conditions, v1alpha1.ConditionAvailable,
+		); available.Reason != c.reason {
 			t.Errorf("paused %s: %+v", c.paused, available)
 		}
 	}
@@ -129,9 +151,12 @@ func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 	for recent, want := range map[bool]string{true: "FailingOver NoPrimary", false: "Degraded ServiceLeadsElsewhere"} {
 		f := threeInStep()
 		f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "not yet"), Recent: recent}
-		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhaseFailingOver, Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary},
-		}}
+		s := &v1alpha1.SQLServerAvailabilityGroupStatus{
+			Phase: v1alpha1.PhaseFailingOver,
+			Conditions: []metav1.Condition{
+				{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary},
+			},
+		}
 		f.Fill(s)
 		c := status.FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 		if got := string(s.Phase) + " " + c.Reason; got != want || c.Status != metav1.ConditionFalse {

@@ -22,7 +22,9 @@ type lockWrites struct {
 }
 
 func (l lockWrites) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Method != http.MethodGet && strings.Contains(r.URL.Path, "/leases") && strings.HasSuffix(r.UserAgent(), "leader-election") {
+	if r.Method != http.MethodGet &&
+		strings.Contains(r.URL.Path, "/leases") &&
+		strings.HasSuffix(r.UserAgent(), "leader-election") {
 		if err := l.before(r.Context()); err != nil {
 			return nil, err
 		}
@@ -34,7 +36,11 @@ func (a apiServer) startLeader(t *testing.T, ns string, engine *fakeEngine, befo
 	t.Helper()
 	cfg := rest.CopyConfig(a.cfg)
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return lockWrites{RoundTripper: next, before: before} })
-	startController(t, cfg, Options{Namespaces: []string{ns}, LeaderElect: true, LeaderNamespace: a.namespace(t)}, engine)
+	startController(t, cfg, Options{
+		Namespaces:      []string{ns},
+		LeaderElect:     true,
+		LeaderNamespace: a.namespace(t),
+	}, engine)
 }
 
 func TestLeader_IsElectedThroughASlowAPIServer(t *testing.T) {
@@ -73,7 +79,9 @@ func TestLeader_WithoutRenewalsOnlyTheEngineGoesOn(t *testing.T) {
 	a.runAll(t, ns, a.node(t, "boot-1", true))
 	now := time.Now()
 	failingSince.Store(&now)
-	eventually(t, "attempts to renew an expired Lease", func(context.Context) (bool, string) { return expired.Load(), "none" })
+	eventually(t, "attempts to renew an expired Lease", func(context.Context) (bool, string) {
+		return expired.Load(), "none"
+	})
 
 	for _, text := range []string{
 		"kind: SQLServerAvailabilityGroup\nmetadata: {name: other}\nspec: {acceptEula: \"Y\", replicas: [{}]}",
@@ -84,7 +92,9 @@ func TestLeader_WithoutRenewalsOnlyTheEngineGoesOn(t *testing.T) {
 		}
 	}
 	from := engine.count(ns, "shop")
-	eventually(t, "more steps", func(context.Context) (bool, string) { return engine.count(ns, "shop") >= from+20, "too few" })
+	eventually(t, "more steps", func(context.Context) (bool, string) {
+		return engine.count(ns, "shop") >= from+20, "too few"
+	})
 	if n := len(a.pods(t, ns)); n != 3 {
 		t.Errorf("%d pods: some were created without the leader Lease", n)
 	}

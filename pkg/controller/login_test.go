@@ -59,7 +59,13 @@ func (a apiServer) asOperator(t *testing.T) client.Client {
 type loginTasks struct{}
 
 func (loginTasks) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (ag.TaskAnswer, error) {
-	return ag.TaskAnswer{State: ag.TaskDone, Login: &ag.LoginResult{SID: "A1B2", Differences: []string{"user web is also in role db_ddladmin of database orders"}}}, nil
+	return ag.TaskAnswer{
+		State: ag.TaskDone,
+		Login: &ag.LoginResult{
+			SID:         "A1B2",
+			Differences: []string{"user web is also in role db_ddladmin of database orders"},
+		},
+	}, nil
 }
 
 func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
@@ -67,9 +73,17 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	i := object(t, goodInstance, ns)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-0"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mssql", Image: "x"}}}}
-	ca := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-ca"}, Data: map[string]string{"ca.crt": "the CA"}}
-	l := object(t, "kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, databases: [{name: orders, roles: [db_datareader]}]}", ns)
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-0"},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mssql", Image: "x"}}},
+	}
+	ca := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-ca"},
+		Data:       map[string]string{"ca.crt": "the CA"},
+	}
+	l := object(t,
+		"kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, databases: [{name: "+
+			"orders, roles: [db_datareader]}]}", ns)
 	for _, o := range []client.Object{i, pod, ca, l} {
 		if err := a.cli.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
@@ -82,8 +96,12 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	}
 	operator := a.asOperator(t)
 	r := &login.Reconciler{
-		Client: operator, Live: operator, Tasks: loginTasks{}, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
-		Recorder: events.NewFakeRecorder(10), NewPassword: secrets.NewPassword,
+		Client:      operator,
+		Live:        operator,
+		Tasks:       loginTasks{},
+		Clock:       clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
+		Recorder:    events.NewFakeRecorder(10),
+		NewPassword: secrets.NewPassword,
 	}
 	key := client.ObjectKey{Namespace: ns, Name: "web"}
 	pass := func() {
@@ -97,7 +115,9 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	password := func(name string) string {
 		t.Helper()
 		s := &corev1.Secret{}
-		if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: name}, s); client.IgnoreNotFound(err) != nil {
+		if err := a.cli.Get(
+			t.Context(), client.ObjectKey{Namespace: ns, Name: name}, s,
+		); client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)
 		}
 		return string(s.Data["password"])
@@ -105,11 +125,15 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	pass()
 	first := password("web-connection")
 	got := &v1alpha1.SQLServerLogin{}
-	if err := a.cli.Get(t.Context(), key, got); err != nil || !meta.IsStatusConditionTrue(got.Status.Conditions, v1alpha1.ConditionReady) || len(first) != 32 {
+	if err := a.cli.Get(t.Context(), key, got); err != nil ||
+		!meta.IsStatusConditionTrue(got.Status.Conditions, v1alpha1.ConditionReady) ||
+		len(first) != 32 {
 		t.Fatalf("%v, status %+v", err, got.Status)
 	}
 
-	got.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRotate}.String()}
+	got.Annotations = map[string]string{
+		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRotate}.String(),
+	}
 	got.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	if err := a.cli.Update(t.Context(), got); err != nil {
 		t.Fatal(err)

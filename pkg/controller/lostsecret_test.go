@@ -22,18 +22,22 @@ import (
 // running is a group "shop" of three that has worked, with shop-0 as its primary. spec has further fields.
 func (a apiServer) running(t *testing.T, ns, spec string) (*group.Reconciler, *recorder) {
 	t.Helper()
-	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}, {}], " + spec + "}"
+	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: " +
+		"[{}, {}, {}], " + spec + "}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
-	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }})
+	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{
+		answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil },
+	})
 	pass(t, r, ns, "shop", 1)
 	node := a.node(t, "boot-1", true)
 	for i := range 3 {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
 	a.publish(t, ns, "shop-0")
-	if err := a.cli.Status().Patch(t.Context(), a.group(t, ns, "shop"), client.RawPatch(types.MergePatchType, []byte(`{"status":{"initializationComplete":true}}`))); err != nil {
+	if err := a.cli.Status().Patch(t.Context(), a.group(t, ns, "shop"),
+		client.RawPatch(types.MergePatchType, []byte(`{"status":{"initializationComplete":true}}`))); err != nil {
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "shop", 2)
@@ -55,7 +59,9 @@ func (a apiServer) secret(t *testing.T, ns, name string) *corev1.Secret {
 
 func (a apiServer) deleteSecret(t *testing.T, ns, name string) {
 	t.Helper()
-	if err := a.cli.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}); err != nil {
+	if err := a.cli.Delete(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+	}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -105,14 +111,21 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 			if s := a.secret(t, ns, c.secret); s != nil && len(s.Data) > 0 {
 				t.Fatal("the Secret has a new password, which the instance managers give to sa")
 			}
-			if got := a.condition(t, ns, v1alpha1.ConditionConfigured); got.Reason != c.reason || !strings.Contains(got.Message, "keeps its password") || !strings.Contains(got.Message, c.secret) {
+			if got := a.condition(t, ns, v1alpha1.ConditionConfigured); got.Reason != c.reason ||
+				!strings.Contains(got.Message, "keeps its password") ||
+				!strings.Contains(got.Message, c.secret) {
 				t.Errorf("%+v", got)
 			}
 
 			// The primary's node restarts, and its kubelet cannot mount the Secret any more.
 			a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) {
-				s.Conditions = []corev1.PodCondition{{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse}}
-				s.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Unknown", ExitCode: 255}}
+				s.Conditions = []corev1.PodCondition{{
+					Type:   corev1.PodReadyToStartContainers,
+					Status: corev1.ConditionFalse,
+				}}
+				s.ContainerStatuses[0].State = corev1.ContainerState{
+					Terminated: &corev1.ContainerStateTerminated{Reason: "Unknown", ExitCode: 255},
+				}
 			})
 			pass(t, r, ns, "shop", 1)
 			if a.pod(t, ns, "shop-0").DeletionTimestamp == nil {
@@ -126,7 +139,8 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 			if pod == nil || pod.DeletionTimestamp != nil || !startsWithout(pod, c.secret) {
 				t.Fatalf("no pod that starts without the Secret: %v", pod)
 			}
-			if was, is := old.Annotations[v1alpha1.AnnotationDigest], pod.Annotations[v1alpha1.AnnotationDigest]; was != is {
+			if was, is := old.Annotations[v1alpha1.AnnotationDigest],
+				pod.Annotations[v1alpha1.AnnotationDigest]; was != is {
 				t.Errorf("the digest was %s and is %s", was, is)
 			}
 
@@ -163,7 +177,8 @@ func TestNoRolloutBeginsWithoutTheSecretOfSA(t *testing.T) {
 			t.Errorf("%s is replaced", p.Name)
 		}
 	}
-	if got := a.condition(t, ns, v1alpha1.ConditionRollingChange); got.Reason != v1alpha1.ReasonRolloutWaits || !strings.Contains(got.Message, "typo") {
+	if got := a.condition(t, ns, v1alpha1.ConditionRollingChange); got.Reason != v1alpha1.ReasonRolloutWaits ||
+		!strings.Contains(got.Message, "typo") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -171,11 +186,15 @@ func TestNoRolloutBeginsWithoutTheSecretOfSA(t *testing.T) {
 func TestAResourceThatIsCreatedAgainOverItsVolumeGetsNoNewPassword(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	for name, bound := range map[string]bool{"a server has used the volume": true, "the PVC never had a volume": false} {
+	for name, bound := range map[string]bool{
+		"a server has used the volume": true,
+		"the PVC never had a volume":   false,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
-			text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " + a.storageClass(t, false) + "}}"
+			text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: " +
+				"{storageClassName: " + a.storageClass(t, false) + "}}"
 			r, _ := instanceReconciler(a.cli, a.cli)
 			create := func() {
 				t.Helper()

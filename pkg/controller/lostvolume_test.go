@@ -21,7 +21,8 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	must(a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)))
+	must(a.cli.Create(t.Context(),
+		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)))
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "db", 2)
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
@@ -40,7 +41,9 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	must(a.cli.Update(t.Context(), i))
 	pass(t, r, ns, "db", 2)
 	must(a.cli.Get(t.Context(), instanceKey, i))
-	if pod := a.pod(t, ns, "db-0"); pod == nil || pod.DeletionTimestamp != nil || i.Status.Phase != v1alpha1.PhaseRunning {
+	if pod := a.pod(t, ns, "db-0"); pod == nil ||
+		pod.DeletionTimestamp != nil ||
+		i.Status.Phase != v1alpha1.PhaseRunning {
 		t.Errorf("the pod on the last copy is stopped: %s", i.Status.Reason)
 	}
 
@@ -53,7 +56,8 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	if err := a.cli.Get(t.Context(), claimKey, claim); !apierrors.IsNotFound(err) || a.pod(t, ns, "db-0") != nil {
 		t.Errorf("it has a PVC or a pod again: %v", err)
 	}
-	if i.Status.Phase != v1alpha1.PhaseFailed || !strings.Contains(i.Status.Reason, "does not start the instance on an empty volume") {
+	if i.Status.Phase != v1alpha1.PhaseFailed ||
+		!strings.Contains(i.Status.Reason, "does not start the instance on an empty volume") {
 		t.Errorf("%s: %s", i.Status.Phase, i.Status.Reason)
 	}
 }

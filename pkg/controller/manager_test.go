@@ -36,7 +36,13 @@ func startController(t *testing.T, cfg *rest.Config, o Options, engine group.Eng
 }
 
 // startControllerThen closes synced when the caches are filled.
-func startControllerThen(t *testing.T, cfg *rest.Config, o Options, engine group.Engine, synced chan struct{}) (stop func()) {
+func startControllerThen(
+	t *testing.T,
+	cfg *rest.Config,
+	o Options,
+	engine group.Engine,
+	synced chan struct{},
+) (stop func()) {
 	t.Helper()
 	o.MetricsAddress = "0"
 	o.HealthAddress = "0"
@@ -64,7 +70,8 @@ func startControllerThen(t *testing.T, cfg *rest.Config, o Options, engine group
 	go func() { done <- mgr.Start(ctx) }()
 	if synced != nil {
 		go func() {
-			if _, err := mgr.GetCache().GetInformer(ctx, &corev1.Pod{}); err == nil && mgr.GetCache().WaitForCacheSync(ctx) {
+			if _, err := mgr.GetCache().GetInformer(ctx, &corev1.Pod{}); err == nil &&
+				mgr.GetCache().WaitForCacheSync(ctx) {
 				close(synced)
 			}
 		}()
@@ -152,8 +159,10 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 		return p != nil && p.UID != old && workload.PinnedTo(p) == "", fmt.Sprint(p != nil)
 	})
 	for _, o := range []client.Object{
-		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "shop-rw"}}, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "shop-config"}},
-		&rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "shop-mssql"}}, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "shop-1-tls"}},
+		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "shop-rw"}},
+		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "shop-config"}},
+		&rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "shop-mssql"}},
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "shop-1-tls"}},
 	} {
 		o.SetNamespace(ns)
 		if err := a.cli.Delete(t.Context(), o); err != nil {
@@ -255,7 +264,12 @@ func TestAPodThatEndsWhileTheLeadershipChangesHandsHasEndedAllTheSame(t *testing
 func TestPodsAreAdmittedWhereTheNamespaceIsRestricted(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "restricted-", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}}
+	ns := &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{
+			GenerateName: "restricted-",
+			Labels:       map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
+		},
+	}
 	if err := a.cli.Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
@@ -278,11 +292,15 @@ func TestTheRightsOfAnInstallationAreEnough(t *testing.T) {
 	o.WatchNamespaces = []string{watched}
 	engine := &fakeEngine{}
 	stop := startController(t, a.userWith(t, o), Options{
-		Namespaces: []string{watched}, LeaderElect: true, LeaderNamespace: system, Identity: "one",
+		Namespaces:      []string{watched},
+		LeaderElect:     true,
+		LeaderNamespace: system,
+		Identity:        "one",
 	}, engine)
 	a.createGroup(t, other, "shop", goodPassword)
 	a.createGroup(t, watched, "shop", goodPassword)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", watched)); err != nil {
+	if err := a.cli.Create(t.Context(),
+		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", watched)); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "group and instance are there, and nothing is wrong", func(ctx context.Context) (bool, string) {
@@ -291,7 +309,9 @@ func TestTheRightsOfAnInstallationAreEnough(t *testing.T) {
 		if err := a.cli.Get(ctx, types.NamespacedName{Namespace: watched, Name: "db"}, i); err != nil {
 			return false, err.Error()
 		}
-		ok := len(a.pods(t, watched)) == 4 && g.Status.Phase == v1alpha1.PhaseStarting && i.Status.Phase == v1alpha1.PhaseStarting
+		ok := len(a.pods(t, watched)) == 4 &&
+			g.Status.Phase == v1alpha1.PhaseStarting &&
+			i.Status.Phase == v1alpha1.PhaseStarting
 		return ok, fmt.Sprintf("%s: %s; %s: %s", g.Status.Phase, g.Status.Reason, i.Status.Phase, i.Status.Reason)
 	})
 	if pods := a.pods(t, other); len(pods) != 0 {
@@ -316,7 +336,9 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	for _, name := range []string{"shop-primary", "bank-primary"} {
-		if err := a.cli.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}); err != nil {
+		if err := a.cli.Create(t.Context(), &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -341,17 +363,35 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 		err     error
 		allowed bool
 	}{
-		"read its group":          {err: pod.Get(t.Context(), key("shop"), &v1alpha1.SQLServerAvailabilityGroup{}), allowed: true},
-		"renew its Lease":         {err: pod.Update(t.Context(), lease("shop-primary")), allowed: true},
-		"read another group":      {err: pod.Get(t.Context(), key("bank"), &v1alpha1.SQLServerAvailabilityGroup{}), allowed: false},
-		"renew another Lease":     {err: pod.Update(t.Context(), lease("bank-primary")), allowed: false},
-		"delete its Lease":        {err: pod.Delete(t.Context(), lease("shop-primary")), allowed: false},
-		"change its group":        {err: pod.Update(t.Context(), g.DeepCopy()), allowed: false},
-		"change its status":       {err: pod.Status().Update(t.Context(), g.DeepCopy()), allowed: false},
-		"read its own Secret":     {err: pod.Get(t.Context(), key("shop-ca"), &corev1.Secret{}), allowed: false},
-		"label a pod":             {err: pod.Patch(t.Context(), a.pod(t, ns, "shop-1"), client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))), allowed: false},
-		"list groups":             {err: pod.List(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(ns)), allowed: false},
-		"make a Lease of its own": {err: pod.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"}}), allowed: false},
+		"read its group": {
+			err:     pod.Get(t.Context(), key("shop"), &v1alpha1.SQLServerAvailabilityGroup{}),
+			allowed: true,
+		},
+		"renew its Lease": {err: pod.Update(t.Context(), lease("shop-primary")), allowed: true},
+		"read another group": {
+			err:     pod.Get(t.Context(), key("bank"), &v1alpha1.SQLServerAvailabilityGroup{}),
+			allowed: false,
+		},
+		"renew another Lease": {err: pod.Update(t.Context(), lease("bank-primary")), allowed: false},
+		"delete its Lease":    {err: pod.Delete(t.Context(), lease("shop-primary")), allowed: false},
+		"change its group":    {err: pod.Update(t.Context(), g.DeepCopy()), allowed: false},
+		"change its status":   {err: pod.Status().Update(t.Context(), g.DeepCopy()), allowed: false},
+		"read its own Secret": {err: pod.Get(t.Context(), key("shop-ca"), &corev1.Secret{}), allowed: false},
+		"label a pod": {
+			err: pod.Patch(t.Context(), a.pod(t, ns, "shop-1"),
+				client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))),
+			allowed: false,
+		},
+		"list groups": {
+			err:     pod.List(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(ns)),
+			allowed: false,
+		},
+		"make a Lease of its own": {
+			err: pod.Create(t.Context(), &coordinationv1.Lease{
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"},
+			}),
+			allowed: false,
+		},
 	} {
 		if (c.allowed && c.err != nil) || (!c.allowed && !apierrors.IsForbidden(c.err)) {
 			t.Errorf("%s: %v", what, c.err)
@@ -361,7 +401,9 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 
 func (a apiServer) createGroup2(t *testing.T, ns, name string) {
 	t.Helper()
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: "+name+"}\nspec: {acceptEula: \"Y\", replicas: [{}]}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerAvailabilityGroup\nmetadata: {name: "+name+"}\nspec: {acceptEula: \"Y\", replicas: [{}]}",
+		ns)); err != nil {
 		t.Fatal(err)
 	}
 }

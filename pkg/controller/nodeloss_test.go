@@ -25,7 +25,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// lossScene is a running instance with two attached volumes, on the first of three nodes. As a client, it hides the nodes of other tests.
+// lossScene is a running instance with two attached volumes, on the first of three nodes. As a client, it hides the
+// nodes of other tests.
 type lossScene struct {
 	client.Client
 	t           *testing.T
@@ -72,17 +73,31 @@ func (s *lossScene) patch(o client.Object, name, text string) {
 func newLossScene(t *testing.T) *lossScene {
 	t.Parallel()
 	a := needAPIServer(t)
-	s := &lossScene{Client: a.cli, t: t, a: a, ns: a.namespace(t), clock: clocktesting.NewFakeClock(time.Now().Add(time.Hour))}
+	s := &lossScene{
+		Client: a.cli,
+		t:      t,
+		a:      a,
+		ns:     a.namespace(t),
+		clock:  clocktesting.NewFakeClock(time.Now().Add(time.Hour)),
+	}
 	s.class = s.ns
-	s.must(s.Create(t.Context(), &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: s.class}, Provisioner: "example.com"}))
+	s.must(s.Create(t.Context(), &storagev1.StorageClass{
+		ObjectMeta:  metav1.ObjectMeta{Name: s.class},
+		Provisioner: "example.com",
+	}))
 	s.vouch(true)
 	for i := range 3 {
 		s.nodes = append(s.nodes, a.node(t, "boot", true))
-		s.patch(&corev1.Node{}, s.nodes[i], `{"metadata":{"labels":{"kubernetes.io/arch":"amd64"}}}`) // its taint stays, or the groups of other tests would see a free node
+		s.patch(
+			&corev1.Node{},
+			s.nodes[i],
+			`{"metadata":{"labels":{"kubernetes.io/arch":"amd64"}}}`,
+		) // its taint stays, or the groups of other tests would see a free node
 	}
 	s.must(s.Create(t.Context(), object(t, `kind: SQLServerInstance
 metadata: {name: db}
-spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Move, afterSeconds: 30}, storage: {storageClassName: `+s.class+`, volumes: {log: {size: 1Gi}}}}`, s.ns)))
+spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Move, afterSeconds: 30}, storage: {storageClassName: `+s.class+`, volumes: {log: {size: 1Gi}}}}`,
+		s.ns)))
 	s.restartController()
 	s.after(0)
 	for _, name := range []string{"data-db-0", "log-db-0"} {
@@ -90,7 +105,9 @@ spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Mo
 		var claim corev1.PersistentVolumeClaim
 		s.must(s.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: name}, &claim))
 		va := &storagev1.VolumeAttachment{Spec: storagev1.VolumeAttachmentSpec{
-			Attacher: "example.com", NodeName: s.nodes[0], Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &claim.Spec.VolumeName},
+			Attacher: "example.com",
+			NodeName: s.nodes[0],
+			Source:   storagev1.VolumeAttachmentSource{PersistentVolumeName: &claim.Spec.VolumeName},
 		}}
 		va.Name = fmt.Sprintf("csi-%x", sha256.Sum256([]byte(string(claim.UID)+"example.com"+s.nodes[0])))
 		va.Finalizers = []string{"external-attacher/example-com"}
@@ -128,12 +145,21 @@ func (s *lossScene) after(seconds int) {
 }
 
 func (s *lossScene) vouch(yes bool) {
-	s.patch(&storagev1.StorageClass{}, s.class, fmt.Sprintf(`{"metadata":{"annotations":{%q:"%t"}}}`, v1alpha1.AnnotationDetachFences, yes))
+	s.patch(&storagev1.StorageClass{}, s.class,
+		fmt.Sprintf(`{"metadata":{"annotations":{%q:"%t"}}}`, v1alpha1.AnnotationDetachFences, yes))
 }
 
 func (s *lossScene) returnNode(boot string) {
-	text := fmt.Sprintf(`{"status":{"nodeInfo":{"bootID":%q},"conditions":[{"type":"Ready","status":"True","lastTransitionTime":%q}]}}`, boot, s.clock.Now().Format(time.RFC3339))
-	s.must(s.Status().Patch(s.t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: s.nodes[0]}}, client.RawPatch(types.MergePatchType, []byte(text))))
+	text := fmt.Sprintf(
+		`{"status":{"nodeInfo":{"bootID":%q},"conditions":[{"type":"Ready","status":"True","lastTransitionTime":%q}]}}`,
+		boot,
+		s.clock.Now().Format(time.RFC3339),
+	)
+	s.must(s.Status().Patch(
+		s.t.Context(),
+		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: s.nodes[0]}},
+		client.RawPatch(types.MergePatchType, []byte(text)),
+	))
 }
 
 func (s *lossScene) loseNode() {
@@ -170,7 +196,9 @@ func (s *lossScene) has(want string) {
 
 func (s *lossScene) says(condition, text string) {
 	s.t.Helper()
-	if c := status.FindCondition(s.a.instance(s.t, s.ns, "db").Status.Conditions, condition); !strings.Contains(c.Message, text) {
+	if c := status.FindCondition(
+		s.a.instance(s.t, s.ns, "db").Status.Conditions, condition,
+	); !strings.Contains(c.Message, text) {
 		s.t.Fatalf("%s says %q, want %q", condition, c.Message, text)
 	}
 }
@@ -253,13 +281,15 @@ func TestNodeLoss_WaitsAndSaysWhy(t *testing.T) {
 	waits("the old pod", ready, "most nodes", func(on bool) { s.a.nodeStatus(t, s.nodes[1], "boot", !on) })
 	waits("the old pod", v1alpha1.ConditionAvailable, "responds", func(on bool) { s.silent = !on })
 	waits("the old pod", ready, "paused", func(on bool) {
-		s.patch(&v1alpha1.SQLServerInstance{}, "db", fmt.Sprintf(`{"metadata":{"annotations":{%q:"%t"}}}`, v1alpha1.AnnotationPaused, on))
+		s.patch(&v1alpha1.SQLServerInstance{}, "db",
+			fmt.Sprintf(`{"metadata":{"annotations":{%q:"%t"}}}`, v1alpha1.AnnotationPaused, on))
 	})
 	s.after(0)
 	s.detach(s.attachments...)
 	waits("no pod", ready, "has not confirmed", unvouch)
 	waits("no pod", ready, "forbidden", forbid)
-	waits("no pod", ready, "cannot check", refuse(apierrors.NewGenericServerResponse(404, "GET", resource, "", "a proxy's page", 0, true)))
+	waits("no pod", ready, "cannot check",
+		refuse(apierrors.NewGenericServerResponse(404, "GET", resource, "", "a proxy's page", 0, true)))
 	s.after(15)
 	s.has("a pod that avoids the old node")
 }

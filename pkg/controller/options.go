@@ -34,7 +34,8 @@ type Options struct {
 	LogFormat       string
 	// Identity names this process in records and locks.
 	Identity string
-	// PortForward reaches pods through the API server, for a controller outside the cluster. Forward returns the function for that.
+	// PortForward reaches pods through the API server, for a controller outside the cluster. Forward
+	// returns the function for that.
 	PortForward bool
 	Forward     ForwardFunc
 	// RestInterval is the time between two passes over a healthy group. Up to noRest, groups do not rest.
@@ -79,18 +80,25 @@ func DefaultOptions(getenv func(string) string) Options {
 
 // AddFlags binds the options to flags.
 func (o *Options) AddFlags(f *pflag.FlagSet) {
-	f.StringSliceVar(&o.Namespaces, "watch-namespaces", o.Namespaces, "Namespaces to watch, separated by commas; all namespaces if empty")
-	f.StringVar(&o.OperatorImage, "operator-image", o.OperatorImage, "Image of this program, for the init container of the pods (environment: "+envOperatorImage+")")
-	f.StringVar(&o.OperatorPullPolicy, "operator-image-pull-policy", o.OperatorPullPolicy, "Pull policy of that image: Always, IfNotPresent or Never")
+	f.StringSliceVar(&o.Namespaces, "watch-namespaces", o.Namespaces,
+		"Namespaces to watch, separated by commas; all namespaces if empty")
+	f.StringVar(&o.OperatorImage, "operator-image", o.OperatorImage,
+		"Image of this program, for the init container of the pods (environment: "+envOperatorImage+")")
+	f.StringVar(&o.OperatorPullPolicy, "operator-image-pull-policy", o.OperatorPullPolicy,
+		"Pull policy of that image: Always, IfNotPresent or Never")
 	f.StringVar(&o.MetricsAddress, "metrics-addr", o.MetricsAddress, "Address of the metrics endpoint; 0 turns it off")
 	f.StringVar(&o.HealthAddress, "health-addr", o.HealthAddress, "Address of /healthz and /readyz")
 	f.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "Let only one of several controllers work at a time")
-	f.StringVar(&o.LeaderNamespace, "leader-election-namespace", o.LeaderNamespace, "Namespace of the leader Lease (environment: POD_NAMESPACE)")
-	f.BoolVar(&o.PortForward, "port-forward", o.PortForward, "Reach pods through the API server, for development outside the cluster")
+	f.StringVar(&o.LeaderNamespace, "leader-election-namespace", o.LeaderNamespace,
+		"Namespace of the leader Lease (environment: POD_NAMESPACE)")
+	f.BoolVar(&o.PortForward, "port-forward", o.PortForward,
+		"Reach pods through the API server, for development outside the cluster")
 	f.StringVar(&o.LogLevel, "log-level", o.LogLevel, "Log level: error, warn, info or debug")
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
-	f.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval, "Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
-	f.BoolVar(&o.GlanceBySQL, "glance-by-sql", o.GlanceBySQL, "Watch resting groups with SQL queries, as for instance managers of earlier releases")
+	f.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval,
+		"Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
+	f.BoolVar(&o.GlanceBySQL, "glance-by-sql", o.GlanceBySQL,
+		"Watch resting groups with SQL queries, as for instance managers of earlier releases")
 	f.Lookup("glance-by-sql").Hidden = true
 }
 
@@ -98,12 +106,15 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 func (o *Options) Validate() error {
 	var errs []error
 	if o.OperatorImage == "" {
-		errs = append(errs, fmt.Errorf("--operator-image is empty: the pods need this program's image; set the flag or %s", envOperatorImage))
+		errs = append(errs, fmt.Errorf(
+			"--operator-image is empty: the pods need this program's image; set the flag or %s", envOperatorImage,
+		))
 	}
 	switch corev1.PullPolicy(o.OperatorPullPolicy) {
 	case corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
 	default:
-		errs = append(errs, fmt.Errorf("--operator-image-pull-policy is %q; it must be Always, IfNotPresent or Never", o.OperatorPullPolicy))
+		errs = append(errs, fmt.Errorf("--operator-image-pull-policy is %q; it must be Always, IfNotPresent or Never",
+			o.OperatorPullPolicy))
 	}
 	if _, err := logLevel(o.LogLevel); err != nil {
 		errs = append(errs, err)
@@ -112,10 +123,12 @@ func (o *Options) Validate() error {
 		errs = append(errs, fmt.Errorf("--log-format is %q; it must be json or text", o.LogFormat))
 	}
 	if o.RestInterval < noRest || o.RestInterval > longestRest {
-		errs = append(errs, fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, noRest, longestRest))
+		errs = append(errs,
+			fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, noRest, longestRest))
 	}
 	if o.LeaderElect && o.LeaderNamespace == "" {
-		errs = append(errs, errors.New("--leader-election-namespace is empty: set the flag or POD_NAMESPACE, or turn leader election off with --leader-elect=false"))
+		errs = append(errs, errors.New("--leader-election-namespace is empty: set the flag or POD_NAMESPACE, "+
+			"or turn leader election off with --leader-elect=false"))
 	}
 	for _, ns := range o.Namespaces {
 		if strings.TrimSpace(ns) == "" {

@@ -51,7 +51,9 @@ func TestFurtherNamesComeIntoTheCertificateWithARollout(t *testing.T) {
 		pass(t, r, ns, "shop", 1)
 		a.change(t, ns, "shop", `{"additionalServices":[{"name":"sql"}]}`)
 		pass(t, r, ns, "shop", 1)
-		if c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored); strings.Contains(c.Message, "Service sql yet") {
+		if c := status.FindCondition(
+			a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored,
+		); strings.Contains(c.Message, "Service sql yet") {
 			break
 		} else if time.Now().After(end) {
 			t.Fatalf("nobody says that the certificates lack the name: %+v", c)
@@ -105,13 +107,20 @@ func TestAUsersCertificateReachesServersAndClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	names := desired.For(a.group(t, ns, "shop")).OwnNames()
-	cert, key, err := company.Issue(certs.Leaf{CommonName: "shop", DNSNames: names, Server: true, RSA: true, Validity: certs.ServerValidity}, time.Now())
+	cert, key, err := company.Issue(certs.Leaf{
+		CommonName: "shop",
+		DNSNames:   names,
+		Server:     true,
+		RSA:        true,
+		Validity:   certs.ServerValidity,
+	}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "company"}, Type: corev1.SecretTypeTLS,
-		Data: map[string][]byte{"tls.crt": cert, "tls.key": key},
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "company"},
+		Type:       corev1.SecretTypeTLS,
+		Data:       map[string][]byte{"tls.crt": cert, "tls.key": key},
 	}
 	if err := a.cli.Create(t.Context(), secret); err != nil {
 		t.Fatal(err)
@@ -127,7 +136,8 @@ func TestAUsersCertificateReachesServersAndClients(t *testing.T) {
 	}
 	configured(v1alpha1.ReasonAsExpected, "")
 	for i := range 3 {
-		if got := a.secretData(t, ns, fmt.Sprintf("shop-%d-tls", i)); string(got["tls.crt"]) != string(cert) || string(got["tls.key"]) != string(key) {
+		if got := a.secretData(t, ns, fmt.Sprintf("shop-%d-tls", i)); string(got["tls.crt"]) != string(cert) ||
+			string(got["tls.key"]) != string(key) {
 			t.Errorf("shop-%d does not have the certificate", i)
 		}
 	}
@@ -160,7 +170,8 @@ func TestAUsersCertificateReachesServersAndClients(t *testing.T) {
 	}
 	renew()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop"}}
-	if err := a.cli.Patch(t.Context(), g, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"tls":null}}`))); err != nil {
+	if err := a.cli.Patch(t.Context(), g,
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":{"tls":null}}`))); err != nil {
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "shop", 1)

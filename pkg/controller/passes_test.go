@@ -40,8 +40,15 @@ func (a apiServer) versions(t *testing.T, ns string) map[string]string {
 	t.Helper()
 	out := map[string]string{}
 	for _, list := range []client.ObjectList{
-		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.SecretList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
-		&corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}, &policyv1.PodDisruptionBudgetList{},
+		&corev1.PodList{},
+		&corev1.PersistentVolumeClaimList{},
+		&corev1.SecretList{},
+		&corev1.ConfigMapList{},
+		&corev1.ServiceList{},
+		&corev1.ServiceAccountList{},
+		&rbacv1.RoleList{},
+		&rbacv1.RoleBindingList{},
+		&policyv1.PodDisruptionBudgetList{},
 		&v1alpha1.SQLServerAvailabilityGroupList{}, &v1alpha1.SQLServerInstanceList{},
 	} {
 		if err := a.cli.List(t.Context(), list, client.InNamespace(ns)); err != nil {
@@ -72,7 +79,8 @@ func names(versions map[string]string) []string {
 
 func pass(t *testing.T, r interface {
 	Reconcile(context.Context, reconcileRequest) (reconcileResult, error)
-}, ns, name string, times int) {
+}, ns, name string, times int,
+) {
 	t.Helper()
 	for range times {
 		if _, err := r.Reconcile(t.Context(), requestFor(ns, name)); err != nil {
@@ -95,10 +103,12 @@ func TestAGroupGetsItsObjectsAndAtRestNothingIsWritten(t *testing.T) {
 	pass(t, r, ns, "shop", 3)
 	want := []string{
 		"*v1.ConfigMap shop-ca", "*v1.ConfigMap shop-config",
-		"*v1.PersistentVolumeClaim data-shop-0", "*v1.PersistentVolumeClaim data-shop-1", "*v1.PersistentVolumeClaim data-shop-2",
+		"*v1.PersistentVolumeClaim data-shop-0", "*v1.PersistentVolumeClaim data-shop-1",
+		"*v1.PersistentVolumeClaim data-shop-2",
 		"*v1.Pod shop-0", "*v1.Pod shop-1", "*v1.Pod shop-2", "*v1.PodDisruptionBudget shop",
 		"*v1.Role shop-mssql", "*v1.RoleBinding shop-mssql",
-		"*v1.Secret sa", "*v1.Secret shop-0-tls", "*v1.Secret shop-1-tls", "*v1.Secret shop-2-tls", "*v1.Secret shop-ca", "*v1.Secret shop-operator",
+		"*v1.Secret sa", "*v1.Secret shop-0-tls", "*v1.Secret shop-1-tls", "*v1.Secret shop-2-tls",
+		"*v1.Secret shop-ca", "*v1.Secret shop-operator",
 		"*v1.Service shop", "*v1.Service shop-ro", "*v1.Service shop-rw", "*v1.ServiceAccount shop-mssql",
 		"*v1alpha1.SQLServerAvailabilityGroup shop",
 	}
@@ -115,7 +125,9 @@ func TestAGroupGetsItsObjectsAndAtRestNothingIsWritten(t *testing.T) {
 		t.Errorf("told at rest: %q", now[told:])
 	}
 	g := a.group(t, ns, "shop")
-	if g.Status.ReadyReplicas != "3/3" || g.Status.Phase != v1alpha1.PhaseBootstrapping || g.Status.ObservedGeneration != g.Generation {
+	if g.Status.ReadyReplicas != "3/3" ||
+		g.Status.Phase != v1alpha1.PhaseBootstrapping ||
+		g.Status.ObservedGeneration != g.Generation {
 		t.Errorf("%+v", g.Status)
 	}
 }
@@ -141,7 +153,8 @@ func TestWhatSomebodyElseChangesIsSetBackAndTheirOwnFieldsStay(t *testing.T) {
 	if err := a.cli.Get(t.Context(), key, svc); err != nil {
 		t.Fatal(err)
 	}
-	if svc.Spec.Selector[v1alpha1.LabelRole] != v1alpha1.RolePrimary || svc.Annotations["cloud.example.com/id"] != "42" {
+	if svc.Spec.Selector[v1alpha1.LabelRole] != v1alpha1.RolePrimary ||
+		svc.Annotations["cloud.example.com/id"] != "42" {
 		t.Errorf("%v %v", svc.Spec.Selector, svc.Annotations)
 	}
 }
@@ -150,7 +163,12 @@ func TestAnObjectOfSomebodyElseIsNotTakenOver(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	for name, foreign := range map[string]client.Object{
-		"shop-rw":     &corev1.Service{Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}, Selector: map[string]string{"app": "theirs"}}},
+		"shop-rw": &corev1.Service{
+			Spec: corev1.ServiceSpec{
+				Ports:    []corev1.ServicePort{{Port: 80}},
+				Selector: map[string]string{"app": "theirs"},
+			},
+		},
 		"shop-config": &corev1.ConfigMap{Data: map[string]string{"color": "blue"}},
 		"shop-1-tls":  &corev1.Secret{Data: map[string][]byte{"token": []byte("theirs")}},
 	} {
@@ -210,13 +228,17 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 			pass(t, r, ns, "shop", 3)
 			g := a.group(t, ns, "shop")
 			cond := status.FindCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
-			if cond.Status != metav1.ConditionFalse || cond.Reason != c.reason || g.Status.Phase != v1alpha1.PhasePending {
+			if cond.Status != metav1.ConditionFalse ||
+				cond.Reason != c.reason ||
+				g.Status.Phase != v1alpha1.PhasePending {
 				t.Errorf("%+v, phase %s", cond, g.Status.Phase)
 			}
 			if pods := a.pods(t, ns); len(pods) != 0 {
 				t.Errorf("%d pods", len(pods))
 			}
-			warnings := slices.DeleteFunc(rec.all(), func(l string) bool { return !strings.HasPrefix(l, "Warning "+c.reason) })
+			warnings := slices.DeleteFunc(rec.all(), func(l string) bool {
+				return !strings.HasPrefix(l, "Warning "+c.reason)
+			})
 			if len(warnings) != 1 {
 				t.Errorf("told %d times: %q", len(warnings), rec.all())
 			}
@@ -225,7 +247,8 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 				a.createSecret(t, ns, "sa", map[string]string{"SA_PASSWORD": goodPassword})
 			} else {
 				s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "sa"}}
-				patch := client.RawPatch(types.MergePatchType, []byte(`{"stringData":{"SA_PASSWORD":"`+goodPassword+`"}}`))
+				patch := client.RawPatch(types.MergePatchType,
+					[]byte(`{"stringData":{"SA_PASSWORD":"`+goodPassword+`"}}`))
 				if err := a.cli.Patch(t.Context(), s, patch); err != nil {
 					t.Fatal(err)
 				}
@@ -234,7 +257,9 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 			if pods := a.pods(t, ns); len(pods) != 3 {
 				t.Errorf("%d pods after the remedy", len(pods))
 			}
-			if cond := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured); cond.Status != metav1.ConditionTrue {
+			if cond := status.FindCondition(
+				a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured,
+			); cond.Status != metav1.ConditionTrue {
 				t.Errorf("%+v", cond)
 			}
 		})
@@ -250,7 +275,9 @@ func TestALostSecretDoesNotTouchRunningPods(t *testing.T) {
 	r, _ := groupReconciler(a.cli, a.cli, engine)
 	pass(t, r, ns, "shop", 1)
 	before := a.pods(t, ns)
-	if err := a.cli.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "sa"}}); err != nil {
+	if err := a.cli.Delete(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "sa"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	steps := engine.count(ns, "shop")
@@ -336,7 +363,8 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 1)
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "data-shop-1"}}
-		patch := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"`+v1alpha1.AnnotationLastPod+`":null}}}`))
+		patch := client.RawPatch(types.MergePatchType,
+			[]byte(`{"metadata":{"annotations":{"`+v1alpha1.AnnotationLastPod+`":null}}}`))
 		if err := a.cli.Patch(t.Context(), claim, patch); err != nil {
 			t.Fatal(err)
 		}
@@ -386,9 +414,15 @@ func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 	}{
 		"the boot before, after the pod has vanished": {old: olderBoot, whileAlive: false},
 		"the boot before, while the pod runs":         {old: olderBoot, whileAlive: true},
-		"a taint that was taken away": {old: func(n *corev1.Node) {
-			n.Spec.Taints = append(n.Spec.Taints, corev1.Taint{Key: corev1.TaintNodeOutOfService, Effect: corev1.TaintEffectNoExecute})
-		}, whileAlive: false},
+		"a taint that was taken away": {
+			old: func(n *corev1.Node) {
+				n.Spec.Taints = append(n.Spec.Taints, corev1.Taint{
+					Key:    corev1.TaintNodeOutOfService,
+					Effect: corev1.TaintEffectNoExecute,
+				})
+			},
+			whileAlive: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -396,7 +430,13 @@ func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 			a.createGroup(t, ns, "shop", goodPassword)
 			behind := false
 			cached := interceptor.NewClient(a.cli, interceptor.Funcs{
-				Get: func(ctx context.Context, cli client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+				Get: func(
+					ctx context.Context,
+					cli client.WithWatch,
+					key client.ObjectKey,
+					obj client.Object,
+					opts ...client.GetOption,
+				) error {
 					err := cli.Get(ctx, key, obj, opts...)
 					if n, ok := obj.(*corev1.Node); ok && behind {
 						c.old(n)
@@ -431,7 +471,10 @@ func TestTheServiceOfARenamedListenerGoesWhenTheNewOneIsThere(t *testing.T) {
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	service := func(name string, labels map[string]string) *corev1.Service {
-		return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: labels}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}}
+		return &corev1.Service{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: labels},
+			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+		}
 	}
 	ours := &corev1.Service{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "shop-rw"}, ours); err != nil {
@@ -479,9 +522,15 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 			name := fmt.Sprintf("shop-%d", i)
 			rep.Snapshot.Replicas = append(rep.Snapshot.Replicas, ag.Replica{Name: name, Readable: wanted})
 		}
-		rep.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, Configured: []ag.ConfiguredReplica{
-			{Server: "shop-0", Readable: open}, {Server: "shop-1", Readable: open}, {Server: "shop-2", Readable: open},
-		}}
+		rep.Snapshot.Replicas[0].Local = ag.Local{
+			Reach: ag.ReachOK,
+			Role:  ag.RolePrimary,
+			Configured: []ag.ConfiguredReplica{
+				{Server: "shop-0", Readable: open},
+				{Server: "shop-1", Readable: open},
+				{Server: "shop-2", Readable: open},
+			},
+		}
 		return rep, nil
 	}})
 	pass(t, r, ns, "shop", 1)
@@ -520,7 +569,8 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	class := a.storageClass(t, false)
-	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: 100Gi, storageClassName: " + class + "}}"
+	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: " +
+		"100Gi, storageClassName: " + class + "}}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
@@ -589,19 +639,37 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 				}
 				return c.Create(ctx, o, opts...)
 			},
-			Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			Patch: func(
+				ctx context.Context,
+				c client.WithWatch,
+				o client.Object,
+				p client.Patch,
+				opts ...client.PatchOption,
+			) error {
 				if err := die(); err != nil {
 					return err
 				}
 				return c.Patch(ctx, o, p, opts...)
 			},
-			Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+			Apply: func(
+				ctx context.Context,
+				c client.WithWatch,
+				o runtime.ApplyConfiguration,
+				opts ...client.ApplyOption,
+			) error {
 				if err := die(); err != nil {
 					return err
 				}
 				return c.Apply(ctx, o, opts...)
 			},
-			SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+			SubResourcePatch: func(
+				ctx context.Context,
+				c client.Client,
+				sub string,
+				o client.Object,
+				p client.Patch,
+				opts ...client.SubResourcePatchOption,
+			) error {
 				if err := die(); err != nil {
 					return err
 				}
@@ -641,7 +709,8 @@ func TestAnInstanceComesUp(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: mssql-standalone}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: mssql-standalone}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, rec := instanceReconciler(a.cli, a.cli)
@@ -656,7 +725,9 @@ func TestAnInstanceComesUp(t *testing.T) {
 		t.Helper()
 		families, err := registry.Gather()
 		families = slices.DeleteFunc(families, ofAllGroups)
-		if err != nil || len(families) != 2 || !strings.HasSuffix(families[0].GetName(), "_certificate_expiry_timestamp_seconds") {
+		if err != nil ||
+			len(families) != 2 ||
+			!strings.HasSuffix(families[0].GetName(), "_certificate_expiry_timestamp_seconds") {
 			t.Fatalf("%v, want the metrics of certificates and of conditions: %v", err, families)
 		}
 		for _, one := range families[1].GetMetric() {
@@ -687,7 +758,9 @@ func TestAnInstanceComesUp(t *testing.T) {
 	if err := a.cli.Get(t.Context(), key, i); err != nil {
 		t.Fatal(err)
 	}
-	if i.Status.Phase != v1alpha1.PhaseRunning || i.Status.Version != "16.0.4195.2" || i.Status.Endpoint != "mssql-standalone-client."+ns+".svc:1433" {
+	if i.Status.Phase != v1alpha1.PhaseRunning ||
+		i.Status.Version != "16.0.4195.2" ||
+		i.Status.Endpoint != "mssql-standalone-client."+ns+".svc:1433" {
 		t.Errorf("%+v", i.Status)
 	}
 	if c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionAvailable); c.Status != metav1.ConditionTrue {
@@ -730,14 +803,25 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 		reason string
 		size   string
 	}{
-		"allowed":     {allow: true, status: metav1.ConditionTrue, reason: v1alpha1.ReasonResizeInProgress, size: "20Gi"},
-		"not allowed": {allow: false, status: metav1.ConditionFalse, reason: v1alpha1.ReasonExpansionUnsupported, size: "10Gi"},
+		"allowed": {
+			allow:  true,
+			status: metav1.ConditionTrue,
+			reason: v1alpha1.ReasonResizeInProgress,
+			size:   "20Gi",
+		},
+		"not allowed": {
+			allow:  false,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonExpansionUnsupported,
+			size:   "10Gi",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
 			class := a.storageClass(t, c.allow)
-			text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " + class + "}}"
+			text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: " +
+				"{storageClassName: " + class + "}}"
 			if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 				t.Fatal(err)
 			}
@@ -745,7 +829,8 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 			pass(t, r, ns, "db", 1)
 			a.bind(t, ns, "data-db-0")
 			i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}
-			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))); err != nil {
+			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType,
+				[]byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))); err != nil {
 				t.Fatal(err)
 			}
 			pass(t, r, ns, "db", 1)
@@ -757,7 +842,10 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 				t.Errorf("%+v", cond)
 			}
 			claim := &corev1.PersistentVolumeClaim{}
-			if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "data-db-0"}, claim); err != nil {
+			if err := a.cli.Get(t.Context(), types.NamespacedName{
+				Namespace: ns,
+				Name:      "data-db-0",
+			}, claim); err != nil {
 				t.Fatal(err)
 			}
 			if got := claim.Spec.Resources.Requests.Storage().String(); got != c.size {
@@ -774,11 +862,15 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 				return
 			}
 			// 20Gi was a typo, and the storage will never have as much.
-			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"dataVolumeSize":"12Gi"}}}`))); err != nil {
+			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType,
+				[]byte(`{"spec":{"storage":{"dataVolumeSize":"12Gi"}}}`))); err != nil {
 				t.Fatal(err)
 			}
 			pass(t, r, ns, "db", 1)
-			if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "data-db-0"}, claim); err != nil {
+			if err := a.cli.Get(t.Context(), types.NamespacedName{
+				Namespace: ns,
+				Name:      "data-db-0",
+			}, claim); err != nil {
 				t.Fatal(err)
 			}
 			if got := claim.Spec.Resources.Requests.Storage().String(); got != "12Gi" {
@@ -795,7 +887,9 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	report := *threeInStep().Report
 	report.Decision.Readiness[1] = ag.Readiness{Replica: "shop-2", Rule: "R13", Message: "it does not respond"}
-	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{
+		answer: func(ag.Key) (agops.Report, error) { return report, nil },
+	})
 	pass(t, r, ns, "shop", 2)
 	before := a.group(t, ns, "shop").Status
 	if got := before.ReplicaStatuses[2].FailoverRefusal; !strings.Contains(got, "it does not respond") {
@@ -819,12 +913,16 @@ func TestAvailableIsWithdrawnDuringAPass(t *testing.T) {
 		t.Fatal(err)
 	}
 	doubt := ag.Writes{State: ag.WritesSlow, Why: "commits are waiting"}
-	if err := group.WithdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now); err != nil {
+	if err := group.WithdrawAvailable(
+		t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now,
+	); err != nil {
 		t.Fatal(err)
 	}
 	s := a.group(t, ns, "shop").Status
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
-		if c := status.FindCondition(s.Conditions, kind); c.Status != metav1.ConditionUnknown || c.Reason != v1alpha1.ReasonCommitsSlow || s.Phase != v1alpha1.PhaseDegraded {
+		if c := status.FindCondition(s.Conditions, kind); c.Status != metav1.ConditionUnknown ||
+			c.Reason != v1alpha1.ReasonCommitsSlow ||
+			s.Phase != v1alpha1.PhaseDegraded {
 			t.Errorf("%s is %s, %s; phase %s", kind, c.Status, c.Reason, s.Phase)
 		}
 	}

@@ -28,7 +28,9 @@ func startInstance(t *testing.T) runningInstance {
 	t.Helper()
 	a := needAPIServer(t)
 	x := runningInstance{apiServer: a, t: t, ns: a.namespace(t)}
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", edition: Standard, resources: {limits: {memory: 2Gi}}}", x.ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", edition: Standard, resources: "+
+			"{limits: {memory: 2Gi}}}", x.ns)); err != nil {
 		t.Fatal(err)
 	}
 	x.r, _ = instanceReconciler(a.cli, a.cli)
@@ -73,23 +75,52 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	x := startInstance(t)
 	x.createSecret(t, x.ns, "license", map[string]string{"pid": "AAAAA-BBBBB-CCCCC-DDDDD-EEEE"})
 	for _, c := range []struct{ field, value, reason, says string }{
-		{field: "envFrom", value: `[{"secretRef":{"name":"gone"}}]`, reason: v1alpha1.ReasonSecretMissing, says: "Secret gone of spec.envFrom does not exist"},
-		{field: "additionalVolumes", value: `[{"name":"a","secret":{"secretName":"db-ca"}}]`, reason: v1alpha1.ReasonInvalidSpec, says: "reserved for the operator"},
-		{field: "productKeySecretRef", value: `{"name":"license","key":"pid"}`, reason: v1alpha1.ReasonInvalidSpec, says: "is not a product key"},
-		{field: "runtimeClassName", value: `"gone"`, reason: v1alpha1.ReasonPodRefused, says: `RuntimeClass "gone" not found`},
+		{
+			field:  "envFrom",
+			value:  `[{"secretRef":{"name":"gone"}}]`,
+			reason: v1alpha1.ReasonSecretMissing,
+			says:   "Secret gone of spec.envFrom does not exist",
+		},
+		{
+			field:  "additionalVolumes",
+			value:  `[{"name":"a","secret":{"secretName":"db-ca"}}]`,
+			reason: v1alpha1.ReasonInvalidSpec,
+			says:   "reserved for the operator",
+		},
+		{
+			field:  "productKeySecretRef",
+			value:  `{"name":"license","key":"pid"}`,
+			reason: v1alpha1.ReasonInvalidSpec,
+			says:   "is not a product key",
+		},
+		{
+			field:  "runtimeClassName",
+			value:  `"gone"`,
+			reason: v1alpha1.ReasonPodRefused,
+			says:   `RuntimeClass "gone" not found`,
+		},
 		{field: "hostAliases", value: `[{"ip":"nowhere"}]`, reason: v1alpha1.ReasonPodRefused, says: "hostAliases"},
 	} {
 		s := x.patch(`{"spec":{"` + c.field + `":` + c.value + `}}`)
 		got := status.FindCondition(s.Conditions, v1alpha1.ConditionConfigured)
-		if got.Reason != c.reason || !strings.Contains(got.Message, c.says) || strings.Contains(got.Message, "AAAAA") || s.Phase != v1alpha1.PhaseRunning || x.stopped() {
+		if got.Reason != c.reason ||
+			!strings.Contains(got.Message, c.says) ||
+			strings.Contains(got.Message, "AAAAA") ||
+			s.Phase != v1alpha1.PhaseRunning ||
+			x.stopped() {
 			t.Fatalf("%s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
 		}
 		x.patch(`{"spec":{"` + c.field + `":null}}`)
 	}
 
 	// The quota is used up by the running pod.
-	full := corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse("2Gi"), corev1.ResourcePods: resource.MustParse("1")}
-	x.quota(t, x.ns, full, &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "none"}}}}, "failed quota")
+	full := corev1.ResourceList{
+		corev1.ResourceLimitsMemory: resource.MustParse("2Gi"),
+		corev1.ResourcePods:         resource.MustParse("1"),
+	}
+	x.quota(t, x.ns, full, &corev1.Pod{
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "none"}}},
+	}, "failed quota")
 	q := &corev1.ResourceQuota{}
 	x.get("team", q)
 	q.Status.Used = full
@@ -104,7 +135,8 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 		return contains(x.cli.Create(ctx, probe, client.DryRunAll), "exceeded quota"), "a second pod is accepted"
 	})
 	s := x.patch(`{"spec":{"resources":{"limits":{"memory":"3Gi"}}}}`)
-	if got := status.FindCondition(s.Conditions, v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonPodRefused || x.stopped() {
+	if got := status.FindCondition(s.Conditions,
+		v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonPodRefused || x.stopped() {
 		t.Fatalf("beyond the quota: stopped %v, %+v", x.stopped(), got)
 	}
 	s = x.patch(`{"spec":{"resources":{"limits":{"memory":"2Gi"}},"timezone":"UTC"}}`)
@@ -118,21 +150,27 @@ func TestPodOptions_AccountAndOpenShiftRestartNothing(t *testing.T) {
 	x := startInstance(t)
 	ns := &corev1.Namespace{}
 	ns.Name = x.ns
-	if err := x.cli.Patch(t.Context(), ns, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"openshift.io/sa.scc.uid-range":"1000680000/10000"}}}`))); err != nil {
+	if err := x.cli.Patch(t.Context(), ns, client.RawPatch(types.MergePatchType,
+		[]byte(`{"metadata":{"annotations":{"openshift.io/sa.scc.uid-range":"1000680000/10000"}}}`))); err != nil {
 		t.Fatal(err)
 	}
 	s := x.patch(`{"spec":{"serviceAccount":{"annotations":{"eks.amazonaws.com/role-arn":"a"},"labels":{"team":"a"}}}}`)
 	account := &corev1.ServiceAccount{}
 	x.get("db-mssql", account)
 	told := status.FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
-	if account.Annotations["eks.amazonaws.com/role-arn"] != "a" || account.Labels["team"] != "a" || !strings.Contains(told, "kubectl mssql restart db") {
+	if account.Annotations["eks.amazonaws.com/role-arn"] != "a" ||
+		account.Labels["team"] != "a" ||
+		!strings.Contains(told, "kubectl mssql restart db") {
 		t.Errorf("account %v; told %q", account.ObjectMeta, told)
 	}
 	s = x.patch(`{"spec":{"serviceAccount":null}}`)
 	account = &corev1.ServiceAccount{}
 	x.get("db-mssql", account)
 	told = status.FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
-	if account.Annotations["eks.amazonaws.com/role-arn"] != "" || account.Labels["team"] != "" || strings.Contains(told, "restart") || x.stopped() {
+	if account.Annotations["eks.amazonaws.com/role-arn"] != "" ||
+		account.Labels["team"] != "" ||
+		strings.Contains(told, "restart") ||
+		x.stopped() {
 		t.Errorf("account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
 	}
 	x.end(t, x.ns, "db-0")
@@ -152,7 +190,8 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 		return string(s.Data["password"]), string(s.Data["previous"])
 	}
 	request := func(id string) v1alpha1.SQLServerInstanceStatus {
-		return x.patch(`{"metadata":{"annotations":{"kubectl-mssql.io/request":"{\"id\":\"` + id + `\",\"kind\":\"rotate-password\"}"}}}`)
+		return x.patch(`{"metadata":{"annotations":{"kubectl-mssql.io/request":"{\"id\":\"` + id +
+			`\",\"kind\":\"rotate-password\"}"}}}`)
 	}
 	first, _ := secret()
 	inServer := first
@@ -164,7 +203,9 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	refused := func(id, says, keeps string) {
 		t.Helper()
 		last := request(id).LastRequest
-		if now, _ := secret(); last.Result != v1alpha1.RequestRefused || !strings.Contains(last.Message, says) || now != keeps {
+		if now, _ := secret(); last.Result != v1alpha1.RequestRefused ||
+			!strings.Contains(last.Message, says) ||
+			now != keeps {
 			t.Fatalf("%+v; the password changed: %v", last, now != keeps)
 		}
 	}
@@ -176,7 +217,11 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 
 	s := request("one")
 	second, previous := secret()
-	if second == first || previous != first || s.LastRequest.Result != v1alpha1.RequestDone || s.PasswordRotation == nil || len(s.PasswordRotation.WaitingFor) != 1 {
+	if second == first ||
+		previous != first ||
+		s.LastRequest.Result != v1alpha1.RequestDone ||
+		s.PasswordRotation == nil ||
+		len(s.PasswordRotation.WaitingFor) != 1 {
 		t.Fatalf("%+v, %+v", s.LastRequest, s.PasswordRotation)
 	}
 	refused("two", "has not reached db-0", second)
@@ -190,7 +235,10 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = request("one")
-	if now, previous := secret(); now != second || previous != first || s.LastRequest.Result != v1alpha1.RequestDone || s.PasswordRotation == nil {
+	if now, previous := secret(); now != second ||
+		previous != first ||
+		s.LastRequest.Result != v1alpha1.RequestDone ||
+		s.PasswordRotation == nil {
 		t.Fatalf("after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
 	}
 

@@ -26,7 +26,8 @@ func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 	apiserver.Require(t) // for its etcd
 	clients.Program(t, "micromamba", "micromamba")
 	root := filepath.Join(t.TempDir(), "conda-forge")
-	install := exec.CommandContext(t.Context(), "micromamba", "create", "--yes", "--quiet", "--prefix", root, "--override-channels", "--channel", "conda-forge", "kubernetes-server=1.30.3")
+	install := exec.CommandContext(t.Context(), "micromamba", "create", "--yes", "--quiet", "--prefix", root,
+		"--override-channels", "--channel", "conda-forge", "kubernetes-server=1.30.3")
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -88,12 +89,14 @@ func podRulesHold(t *testing.T, a apiServer) {
 	refusals[inDomain+`, mssqlConf: {network.forcesecureldap: "true"}`] = ""
 	refusals[inDomain+`, mssqlConf: {network.PrivilegedADAccount: a}`] = "the operator sets them"
 	refusals[`mssqlConf: {network.privilegedadaccount: a}`] = ""
-	refusals[inDomain+`, additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: /etc/krb5.conf}]`] = "the operator writes it"
+	refusals[inDomain+
+		`, additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: /etc/krb5.conf}]`] = "the operator writes it"
 	refusals[strings.Replace(inDomain, "CORP.TEST", "corp.test", 1)] = "activeDirectory.realm"
 	refusals[strings.Replace(inDomain, "sqluser", `"a\nb"`, 1)] = "activeDirectory.account"
 	for _, field := range []string{"podSecurityContext", "securityContext"} {
 		for _, value := range []string{
-			"runAsUser: 0", "runAsNonRoot: false", "seccompProfile: {type: Unconfined}", "appArmorProfile: {type: Unconfined}",
+			"runAsUser: 0", "runAsNonRoot: false", "seccompProfile: {type: Unconfined}",
+			"appArmorProfile: {type: Unconfined}",
 			"seLinuxOptions: {type: spc_t}", "seLinuxOptions: {user: system_u}", "windowsOptions: {hostProcess: true}",
 		} {
 			refusals[field+": {"+value+"}"] = privileges
@@ -101,17 +104,29 @@ func podRulesHold(t *testing.T, a apiServer) {
 		refusals[field+`: {runAsUser: 1000680000, runAsGroup: 0, seLinuxOptions: {level: "s0:c1"}}`] = ""
 	}
 	for path, refusal := range map[string]string{
-		"/var/opt/mssql": overlap, "/var/opt/mssql/data": overlap, "/var/opt/mssql-volumes/log": overlap, "/var/opt": overlap, "/etc": overlap,
-		"/tmp/a": overlap, "/controller": overlap, "/etc/kubectl-mssql/tls": overlap, "/run": overlap, "/var/run/secrets/kubernetes.io/serviceaccount": overlap,
+		"/var/opt/mssql":             overlap,
+		"/var/opt/mssql/data":        overlap,
+		"/var/opt/mssql-volumes/log": overlap,
+		"/var/opt":                   overlap,
+		"/etc":                       overlap,
+		"/tmp/a":                     overlap,
+		"/controller":                overlap,
+		"/etc/kubectl-mssql/tls":     overlap,
+		"/run":                       overlap,
+		"/var/run/secrets/kubernetes.io/serviceaccount": overlap,
 		"/": unclean, "a": unclean, "/tmp/": unclean, "//tmp": unclean, "/a/../tmp": unclean, "/./tmp": unclean,
 		"/var/opt/mssql-keytab": "", "/etc/krb5.conf": "", "/var/run/secrets/tokens": "", "/tmpfiles/..a": "",
 	} {
-		refusals[`additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: "`+path+`"}]`] = refusal
+		refusals[`additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: "`+path+
+			`"}]`] = refusal
 	}
 	ns := a.namespace(t)
 	for spec, refusal := range refusals {
-		g := object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}, {}], "+spec+"}", ns)
-		if err := a.cli.Create(t.Context(), g, client.DryRunAll); (refusal == "" && err != nil) || (refusal != "" && !contains(err, refusal)) {
+		g := object(t,
+			"kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: "+
+				"[{}, {}, {}], "+spec+"}", ns)
+		if err := a.cli.Create(t.Context(), g, client.DryRunAll); (refusal == "" && err != nil) ||
+			(refusal != "" && !contains(err, refusal)) {
 			t.Errorf("%s: got %v, want %q", spec, err, refusal)
 		}
 	}

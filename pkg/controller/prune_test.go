@@ -28,7 +28,11 @@ func TestWhatHasNoOwnerIsMarkedAgainstPruning(t *testing.T) {
 		"kustomize.toolkit.fluxcd.io/prune":  "disabled",
 	}
 	for _, when := range []string{"new", "of an earlier release"} {
-		for _, o := range []client.Object{a.secret(t, ns, "shop-sa"), a.claim(t, ns, "data-shop-0"), a.claim(t, ns, "data-shop-2")} {
+		for _, o := range []client.Object{
+			a.secret(t, ns, "shop-sa"),
+			a.claim(t, ns, "data-shop-0"),
+			a.claim(t, ns, "data-shop-2"),
+		} {
 			for key, want := range marks {
 				if got := o.GetAnnotations()[key]; got != want {
 					t.Errorf("%s, %s: %s is %q", o.GetName(), when, key, got)
@@ -38,7 +42,8 @@ func TestWhatHasNoOwnerIsMarkedAgainstPruning(t *testing.T) {
 		}
 		pass(t, r, ns, "shop", 1)
 	}
-	a.patch(t, a.claim(t, ns, "data-shop-0"), `{"metadata":{"annotations":{"argocd.argoproj.io/sync-options":"Prune=confirm"}}}`)
+	a.patch(t, a.claim(t, ns, "data-shop-0"),
+		`{"metadata":{"annotations":{"argocd.argoproj.io/sync-options":"Prune=confirm"}}}`)
 	pass(t, r, ns, "shop", 1)
 	if got := a.claim(t, ns, "data-shop-0").Annotations["argocd.argoproj.io/sync-options"]; got != "Prune=confirm" {
 		t.Errorf("the user's own choice became %q", got)

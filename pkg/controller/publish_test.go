@@ -57,7 +57,9 @@ func TestClientsFindTheAuthorityInAConfigMapAlsoWhileItIsReplaced(t *testing.T) 
 	}
 	// Somebody deletes the Secret: servers that run still show what the old authority has signed.
 	clock.Step(time.Hour)
-	if err := a.cli.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-ca"}}); err != nil {
+	if err := a.cli.Delete(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-ca"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "shop", 2)

@@ -12,7 +12,9 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}]}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(t,
+		"kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}]}",
+		ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
@@ -21,8 +23,11 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 	noImage := func() {
 		t.Helper()
 		a.podStatus(t, a.pod(t, ns, "shop-1"), func(s *corev1.PodStatus) {
-			s.InitContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.InitContainerName, Image: "x",
-				State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}
+			s.InitContainerStatuses = []corev1.ContainerStatus{{
+				Name:  v1alpha1.InitContainerName,
+				Image: "x",
+				State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}},
+			}}
 		})
 	}
 	noImage()
@@ -35,7 +40,10 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 	a.change(t, ns, "shop", `{"imagePullSecrets":[{"name":"mirror"}]}`)
 	pass(t, r, ns, "shop", 2)
 	p := a.pod(t, ns, "shop-1")
-	if p == nil || p.UID == failing.UID || len(p.Spec.ImagePullSecrets) != 1 || p.Spec.ImagePullSecrets[0].Name != "mirror" {
+	if p == nil ||
+		p.UID == failing.UID ||
+		len(p.Spec.ImagePullSecrets) != 1 ||
+		p.Spec.ImagePullSecrets[0].Name != "mirror" {
 		t.Fatalf("not replaced by a pod with the pull secret: %+v", p)
 	}
 	noImage()

@@ -22,7 +22,10 @@ import (
 // quota makes a quota, and waits until the API server refuses probe for it.
 func (a apiServer) quota(t *testing.T, ns string, hard corev1.ResourceList, probe client.Object, refusal string) {
 	t.Helper()
-	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "team"}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
+	q := &corev1.ResourceQuota{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "team"},
+		Spec:       corev1.ResourceQuotaSpec{Hard: hard},
+	}
 	if err := a.cli.Create(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
@@ -37,15 +40,21 @@ func (a apiServer) quota(t *testing.T, ns string, hard corev1.ResourceList, prob
 	probe.SetName("probe")
 	eventually(t, "the quota is in force", func(ctx context.Context) (bool, string) {
 		o, ok := probe.DeepCopyObject().(client.Object)
-		return ok && contains(a.cli.Create(ctx, o, client.DryRunAll), refusal), "the API server accepts what the quota forbids"
+		return ok &&
+			contains(a.cli.Create(ctx, o, client.DryRunAll), refusal), "the API server accepts what the quota forbids"
 	})
 }
 
 // limitCPU makes a quota that wants a CPU limit of each container.
 func (a apiServer) limitCPU(t *testing.T, ns string) {
 	t.Helper()
-	hard := corev1.ResourceList{corev1.ResourceLimitsCPU: resource.MustParse("100"), corev1.ResourceLimitsMemory: resource.MustParse("100Gi")}
-	a.quota(t, ns, hard, &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "none"}}}}, "failed quota")
+	hard := corev1.ResourceList{
+		corev1.ResourceLimitsCPU:    resource.MustParse("100"),
+		corev1.ResourceLimitsMemory: resource.MustParse("100Gi"),
+	}
+	a.quota(t, ns, hard, &corev1.Pod{
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "none"}}},
+	}, "failed quota")
 }
 
 func TestAQuotaOnLimitsSaysWhatToSetAndThenTakesThePods(t *testing.T) {
@@ -58,13 +67,16 @@ func TestAQuotaOnLimitsSaysWhatToSetAndThenTakesThePods(t *testing.T) {
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
-	if !strings.Contains(c.Message, "must specify limits.cpu for: ") || !strings.Contains(c.Message, "mssql") || !strings.HasSuffix(c.Message, "Set it in spec.resources, for example spec.resources.limits.cpu") {
+	if !strings.Contains(c.Message, "must specify limits.cpu for: ") ||
+		!strings.Contains(c.Message, "mssql") ||
+		!strings.HasSuffix(c.Message, "Set it in spec.resources, for example spec.resources.limits.cpu") {
 		t.Errorf("people read %q", c.Message)
 	}
 	a.change(t, ns, "shop", `{"resources":{"limits":{"cpu":"2"}}}`)
 	pass(t, r, ns, "shop", 1)
 	if pods := a.pods(t, ns); len(pods) != 3 {
-		t.Errorf("%d pods: %+v", len(pods), status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured))
+		t.Errorf("%d pods: %+v", len(pods),
+			status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured))
 	}
 }
 
@@ -73,9 +85,16 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	a.quota(t, ns, corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("10Gi"), corev1.ResourceServicesLoadBalancers: resource.MustParse("0")},
-		&corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}}}, "exceeded quota")
-	u := object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: 10Gi, storageClassName: "+a.storageClass(t, true)+"}}", ns)
+	a.quota(t, ns, corev1.ResourceList{
+		corev1.ResourceRequestsStorage:       resource.MustParse("10Gi"),
+		corev1.ResourceServicesLoadBalancers: resource.MustParse("0"),
+	},
+		&corev1.Service{
+			Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}},
+		}, "exceeded quota")
+	u := object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: "+
+			"10Gi, storageClassName: "+a.storageClass(t, true)+"}}", ns)
 	if err := a.cli.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +118,8 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 		v1alpha1.ConditionStorageResizing: "PVC data-db-0 cannot grow from 10Gi to 20Gi: ",
 		v1alpha1.ConditionConfigured:      "Kubernetes rejects the settings of Service db-client",
 	} {
-		if c := status.FindCondition(i.Status.Conditions, condition); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "exceeded quota") {
+		if c := status.FindCondition(i.Status.Conditions, condition); !strings.Contains(c.Message, want) ||
+			!strings.Contains(c.Message, "exceeded quota") {
 			t.Errorf("%s: %q", condition, c.Message)
 		}
 	}
@@ -111,16 +131,30 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 // Policies of a namespace answer with the code that their author chose, often with none.
 func TestThePolicyOfANamespaceIsAProblemForAPerson(t *testing.T) {
 	t.Parallel()
-	denied := &apierrors.StatusError{ErrStatus: metav1.Status{Code: 400, Message: `admission webhook "validate.kyverno.svc-fail" denied the request: no load balancers`}}
+	denied := &apierrors.StatusError{
+		ErrStatus: metav1.Status{
+			Code:    400,
+			Message: `admission webhook "validate.kyverno.svc-fail" denied the request: no load balancers`,
+		},
+	}
 	for name, c := range map[string]struct {
 		err  error
 		want bool
 	}{
-		"nothing":            {err: nil, want: false},
-		"a policy":           {err: fmt.Errorf("apply Service db: %w", denied), want: true},
-		"a quota":            {err: fmt.Errorf("create: %w", apierrors.NewForbidden(corev1.Resource("pods"), "db-0", errors.New("exceeded quota"))), want: true},
-		"a busy API server":  {err: apierrors.NewTooManyRequests("later", 1), want: false},
-		"a policy that died": {err: apierrors.NewInternalError(errors.New(`failed calling webhook "validate.kyverno.svc-fail": connection refused`)), want: false},
+		"nothing":  {err: nil, want: false},
+		"a policy": {err: fmt.Errorf("apply Service db: %w", denied), want: true},
+		"a quota": {
+			err: fmt.Errorf("create: %w",
+				apierrors.NewForbidden(corev1.Resource("pods"), "db-0", errors.New("exceeded quota"))),
+			want: true,
+		},
+		"a busy API server": {err: apierrors.NewTooManyRequests("later", 1), want: false},
+		"a policy that died": {
+			err: apierrors.NewInternalError(
+				errors.New(`failed calling webhook "validate.kyverno.svc-fail": connection refused`),
+			),
+			want: false,
+		},
 	} {
 		if got := kube.Rejected(c.err); got != c.want {
 			t.Errorf("%s: %v", name, got)

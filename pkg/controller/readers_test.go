@@ -39,11 +39,23 @@ type readingGroup struct {
 func startReading(t *testing.T) *readingGroup {
 	t.Helper()
 	a := needAPIServer(t)
-	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: clocktesting.NewFakeClock(statustest.Now), stale: map[string]bool{}, served: func() {}}
+	g := &readingGroup{
+		apiServer: a,
+		ns:        a.namespace(t),
+		clock:     clocktesting.NewFakeClock(statustest.Now),
+		stale:     map[string]bool{},
+		served:    func() {},
+	}
 	a.createGroup(t, g.ns, "shop", goodPassword)
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return g.report(), nil }}
 	watched := interceptor.NewClient(a.cli, interceptor.Funcs{
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context,
+			c client.WithWatch,
+			o client.Object,
+			p client.Patch,
+			opts ...client.PatchOption,
+		) error {
 			defer g.served()
 			return c.Patch(ctx, o, p, opts...)
 		},
@@ -76,7 +88,9 @@ func (g *readingGroup) report() agops.Report {
 	for _, name := range []string{"shop-1", "shop-2"} {
 		d := ag.Database{Name: "orders", Joined: true, Sync: ag.SyncSynchronized, Suspended: g.stale[name]}
 		rep.Snapshot.Replicas = append(rep.Snapshot.Replicas, ag.Replica{
-			Name: name, Readable: true, Remote: &ag.Remote{Connected: true, Databases: []ag.Database{d}},
+			Name:     name,
+			Readable: true,
+			Remote:   &ag.Remote{Connected: true, Databases: []ag.Database{d}},
 		})
 	}
 	return rep
@@ -87,7 +101,9 @@ func (g *readingGroup) readers(t *testing.T) string {
 	t.Helper()
 	svc := g.service(t, g.ns, "shop-ro")
 	var pods corev1.PodList
-	err := g.cli.List(t.Context(), &pods, client.InNamespace(g.ns), client.MatchingLabelsSelector{Selector: labels.SelectorFromSet(svc.Spec.Selector)})
+	err := g.cli.List(t.Context(), &pods, client.InNamespace(g.ns), client.MatchingLabelsSelector{
+		Selector: labels.SelectorFromSet(svc.Spec.Selector),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +195,11 @@ func TestANewOperatorLetsASecondaryWaitBeforeItReturns(t *testing.T) {
 	for _, c := range []struct {
 		after time.Duration
 		want  string
-	}{{after: time.Second, want: "shop-2"}, {after: readers.ReturnsAfter - time.Second, want: "shop-2"}, {after: time.Second, want: "shop-1 shop-2"}} {
+	}{
+		{after: time.Second, want: "shop-2"},
+		{after: readers.ReturnsAfter - time.Second, want: "shop-2"},
+		{after: time.Second, want: "shop-1 shop-2"},
+	} {
 		g.clock.Step(c.after)
 		pass(t, g.r, g.ns, "shop", 1)
 		if got := g.readers(t); got != c.want {

@@ -80,11 +80,14 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	first, _ := a.running(t, ns, "listener: {serviceType: NodePort, annotations: {a: b}}, additionalServices: [{name: outside, role: Any, serviceType: LoadBalancer}]")
+	first, _ := a.running(t, ns,
+		"listener: {serviceType: NodePort, annotations: {a: b}}, additionalServices: [{name: outside, role: "+
+			"Any, serviceType: LoadBalancer}]")
 	for _, text := range []string{
 		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}",
 		"kind: SQLServerDatabase\nmetadata: {name: orders}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete}",
-		"kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete, databases: [{name: orders, roles: [db_datareader]}]}",
+		"kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, deletionPolicy: " +
+			"Delete, databases: [{name: orders, roles: [db_datareader]}]}",
 	} {
 		if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 			t.Fatal(err)
@@ -100,12 +103,26 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 		groups, rec := groupReconciler(cli, cli, first.Engine)
 		pass(t, groups, ns, "shop", 3)
 		pass(t, &standalone.Reconciler{Client: groups.Client, Phases: groups.Phases}, ns, "db", 3)
-		pass(t, &database.Reconciler{Client: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec}, ns, "orders", 3)
-		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: secrets.NewPassword}, ns, "web", 3)
+		pass(t, &database.Reconciler{
+			Client:   cli,
+			Tasks:    loginTasks{},
+			Clock:    clock.RealClock{},
+			Recorder: rec,
+		}, ns, "orders", 3)
+		pass(t, &login.Reconciler{
+			Client:      cli,
+			Live:        cli,
+			Tasks:       loginTasks{},
+			Clock:       clock.RealClock{},
+			Recorder:    rec,
+			NewPassword: secrets.NewPassword,
+		}, ns, "web", 3)
 		return append(writes.take(), rec.all()...)
 	}
 	work := strings.Join(round(), "\n")
-	for _, want := range []string{"sqlserverinstances/db/status", "sqlserverdatabases/orders/status", "sqlserverlogins/web/status"} {
+	for _, want := range []string{
+		"sqlserverinstances/db/status", "sqlserverdatabases/orders/status", "sqlserverlogins/web/status",
+	} {
 		if !strings.Contains(work, want) {
 			t.Errorf("no request for %s was counted in:\n%s", want, work)
 		}
@@ -142,13 +159,38 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 		patch  string
 		holds  func() bool
 	}{
-		{name: "one more label in the selector", object: svc, patch: `{"spec":{"selector":{"a":"b"}}}`, holds: func() bool { return svc.Spec.Selector["a"] == "" }},
-		{name: "a field is turned off", object: svc, patch: `{"spec":{"publishNotReadyAddresses":false}}`, holds: func() bool { return svc.Spec.PublishNotReadyAddresses }},
-		{name: "one more rule", object: role, patch: `{"rules":[{"apiGroups":["kubectl-mssql.io"],"resources":["sqlserveravailabilitygroups"],"resourceNames":["shop"],"verbs":["get"]},
+		{
+			name:   "one more label in the selector",
+			object: svc,
+			patch:  `{"spec":{"selector":{"a":"b"}}}`,
+			holds:  func() bool { return svc.Spec.Selector["a"] == "" },
+		},
+		{
+			name:   "a field is turned off",
+			object: svc,
+			patch:  `{"spec":{"publishNotReadyAddresses":false}}`,
+			holds:  func() bool { return svc.Spec.PublishNotReadyAddresses },
+		},
+		{
+			name:   "one more rule",
+			object: role,
+			patch: `{"rules":[{"apiGroups":["kubectl-mssql.io"],"resources":["sqlserveravailabilitygroups"],"resourceNames":["shop"],"verbs":["get"]},
 			{"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["shop-primary"],"verbs":["get","update","watch"]},
-			{"apiGroups":[""],"resources":["pods"],"verbs":["get"]}]}`, holds: func() bool { return len(role.Rules) == 2 }},
-		{name: "a field leaves the spec", object: a.group(t, ns, "shop"), patch: `{"spec":{"listener":{"annotations":null}}}`, holds: func() bool { return svc.Annotations["old"] == "" }},
-		{name: "a port of the user's own stays", object: svc, patch: `{"spec":{"ports":[{"name":"tds","port":1433,"targetPort":"tds"},{"name":"mine","port":80}]}}`, holds: func() bool { return len(svc.Spec.Ports) == 2 }},
+			{"apiGroups":[""],"resources":["pods"],"verbs":["get"]}]}`,
+			holds: func() bool { return len(role.Rules) == 2 },
+		},
+		{
+			name:   "a field leaves the spec",
+			object: a.group(t, ns, "shop"),
+			patch:  `{"spec":{"listener":{"annotations":null}}}`,
+			holds:  func() bool { return svc.Annotations["old"] == "" },
+		},
+		{
+			name:   "a port of the user's own stays",
+			object: svc,
+			patch:  `{"spec":{"ports":[{"name":"tds","port":1433,"targetPort":"tds"},{"name":"mine","port":80}]}}`,
+			holds:  func() bool { return len(svc.Spec.Ports) == 2 },
+		},
 	} {
 		a.patch(t, c.object, c.patch)
 		pass(t, r, ns, "shop", 3)
@@ -192,15 +234,31 @@ func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 		case <-r.Context().Done():
 		}
 	}))
-	config := &registrationv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: ns}, Webhooks: []registrationv1.ValidatingWebhook{{
-		Name: "hangs.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: ptr.To(registrationv1.SideEffectClassNone), TimeoutSeconds: ptr.To[int32](30),
-		ClientConfig:      registrationv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
-		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: ns}},
-		Rules: []registrationv1.RuleWithOperations{{Operations: []registrationv1.OperationType{registrationv1.Create, registrationv1.Update}, Rule: registrationv1.Rule{
-			APIGroups: []string{"*"}, APIVersions: []string{"*"},
-			Resources: []string{"services", "configmaps", "secrets", "serviceaccounts", "roles", "rolebindings", "poddisruptionbudgets"},
-		}}},
-	}}}
+	config := &registrationv1.ValidatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: ns},
+		Webhooks: []registrationv1.ValidatingWebhook{{
+			Name:                    "hangs.example.com",
+			AdmissionReviewVersions: []string{"v1"},
+			SideEffects:             ptr.To(registrationv1.SideEffectClassNone),
+			TimeoutSeconds:          ptr.To[int32](30),
+			ClientConfig: registrationv1.WebhookClientConfig{
+				URL:      &server.URL,
+				CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+			},
+			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: ns}},
+			Rules: []registrationv1.RuleWithOperations{{
+				Operations: []registrationv1.OperationType{registrationv1.Create, registrationv1.Update},
+				Rule: registrationv1.Rule{
+					APIGroups:   []string{"*"},
+					APIVersions: []string{"*"},
+					Resources: []string{
+						"services", "configmaps", "secrets", "serviceaccounts", "roles", "rolebindings",
+						"poddisruptionbudgets",
+					},
+				},
+			}},
+		}},
+	}
 	if err := a.cli.Create(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
@@ -209,7 +267,9 @@ func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 		server.Close()
 	})
 	eventually(t, "the webhook is in force", func(ctx context.Context) (bool, string) {
-		err := a.cli.Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "probe"}}, client.DryRunAll)
+		err := a.cli.Create(ctx, &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "probe"},
+		}, client.DryRunAll)
 		return contains(err, "hangs.example.com"), fmt.Sprint(err)
 	})
 	return h
@@ -231,7 +291,13 @@ func (f *failingOver) step(ag.Key) (agops.Report, error) {
 	case f.steps.Add(1) < failoverSteps:
 		r := healthyReport("shop-0")
 		r.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-		r.Authority.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Target: "shop-1", StartedAt: statustest.Now, Deadline: statustest.Now.Add(time.Minute)}
+		r.Authority.Operation = &ag.Operation{
+			ID:        "1",
+			Kind:      ag.OperationFailover,
+			Target:    "shop-1",
+			StartedAt: statustest.Now,
+			Deadline:  statustest.Now.Add(time.Minute),
+		}
 		return r, nil
 	}
 	return healthyReport("shop-1"), nil
@@ -259,23 +325,32 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 			a.patch(t, a.group(t, ns, "shop"), c.before)
 			startController(t, a.cfg, Options{Namespaces: []string{ns}}, engine)
 			eventually(t, "some steps", func(context.Context) (bool, string) {
-				return engine.count(ns, "shop") >= 3, fmt.Sprintf("%d steps, %d applies", engine.count(ns, "shop"), webhook.asked.Load())
+				return engine.count(ns, "shop") >= 3, fmt.Sprintf(
+					"%d steps, %d applies", engine.count(ns, "shop"), webhook.asked.Load(),
+				)
 			})
 			a.patch(t, a.group(t, ns, "shop"), c.after)
-			eventually(t, "the webhook holds what is to be applied", func(context.Context) (bool, string) { return webhook.asked.Load() >= c.applies, "no request" })
+			eventually(t, "the webhook holds what is to be applied", func(context.Context) (bool, string) {
+				return webhook.asked.Load() >= c.applies, "no request"
+			})
 			if asked := webhook.asked.Load(); c.applies == 0 && asked > 0 {
 				t.Errorf("%d applies had begun before the kill", asked)
 			}
 			servers.killed.Store(true) // the failover itself causes an apply: the budget holds evictions
 			eventually(t, "the status names the new primary", func(context.Context) (bool, string) {
-				return a.group(t, ns, "shop").Status.PrimaryReplica == "shop-1", fmt.Sprintf("%d steps since the kill", servers.steps.Load())
+				return a.group(t, ns, "shop").Status.PrimaryReplica == "shop-1",
+					fmt.Sprintf("%d steps since the kill", servers.steps.Load())
 			})
-			// An apply ends only at its deadline. Steps that waited for applies would have seen one end between each two of them.
+			// An apply ends only at its deadline. Steps that waited for applies would have seen one end
+			// between each two of them.
 			if asked, ended := webhook.asked.Load(), webhook.ended.Load(); ended >= failoverSteps-1 {
-				t.Errorf("the primary was replaced in %d steps, after %d applies had begun and %d had ended", failoverSteps, asked, ended)
+				t.Errorf("the primary was replaced in %d steps, after %d applies had begun and %d had ended",
+					failoverSteps, asked, ended)
 			}
 			g := a.group(t, ns, "shop")
-			if configured := status.FindCondition(g.Status.Conditions, "Configured"); c.applies > 0 && configured.ObservedGeneration == g.Generation && configured.Status == metav1.ConditionTrue {
+			if configured := status.FindCondition(g.Status.Conditions, "Configured"); c.applies > 0 &&
+				configured.ObservedGeneration == g.Generation &&
+				configured.Status == metav1.ConditionTrue {
 				t.Error("the status says Configured of a generation whose Service is not applied")
 			}
 		})
@@ -288,7 +363,12 @@ func TestAServiceThatCannotBeAppliedDelaysNoStepAndKeepsNoPodAway(t *testing.T) 
 	ns := a.namespace(t)
 	first, _ := a.running(t, ns, "")
 	failing := interceptor.NewClient(a.cli, interceptor.Funcs{
-		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+		Apply: func(
+			ctx context.Context,
+			c client.WithWatch,
+			o runtime.ApplyConfiguration,
+			opts ...client.ApplyOption,
+		) error {
 			if u, ok := o.(interface{ GetKind() string }); ok && u.GetKind() == "Service" {
 				return errors.New("failed calling webhook")
 			}

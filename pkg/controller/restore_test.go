@@ -27,7 +27,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-const fromArchive = "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, recoveryKeySecretRef: {name: key}}, backup: {store: {s3: {bucket: sql}}}"
+const fromArchive = "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, recoveryKeySecretRef: {name: " +
+	"key}}, backup: {store: {s3: {bucket: sql}}}"
 
 // restoreLab is the new server "shop", whose instance managers report what the test sets.
 type restoreLab struct {
@@ -47,7 +48,14 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 	t.Helper()
 	a := needAPIServer(t)
 	key, _ := age.GenerateX25519Identity()
-	l := &restoreLab{apiServer: a, t: t, ns: a.namespace(t), key: key.String(), reports: map[string]backup.RecoveryReport{}, tasks: map[string]ag.RecoverTask{}}
+	l := &restoreLab{
+		apiServer: a,
+		t:         t,
+		ns:        a.namespace(t),
+		key:       key.String(),
+		reports:   map[string]backup.RecoveryReport{},
+		tasks:     map[string]ag.RecoverTask{},
+	}
 	instances, events := instanceReconciler(a.cli, a.cli)
 	l.object = &v1alpha1.SQLServerInstance{}
 	l.server = instances
@@ -59,7 +67,9 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 		l.server, _ = groupReconciler(a.cli, a.cli, &fakeEngine{})
 	}
 	a.createSecret(t, l.ns, "key", map[string]string{"key": l.key})
-	if err := a.cli.Create(t.Context(), object(t, fmt.Sprintf("kind: %s\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", %s}", kind, spec), l.ns)); err != nil {
+	if err := a.cli.Create(t.Context(), object(
+		t, fmt.Sprintf("kind: %s\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", %s}", kind, spec), l.ns,
+	)); err != nil {
 		t.Fatal(err)
 	}
 	l.step()
@@ -125,8 +135,11 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 		l.t.Fatal(err)
 	}
 	ready := status.FindCondition(conditions, v1alpha1.ConditionReady)
-	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open || (l.backupPolicy(l.t, l.ns) != nil) != open || (!open && ready.Reason != reason) {
-		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v", reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
+	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open ||
+		(l.backupPolicy(l.t, l.ns) != nil) != open ||
+		(!open && ready.Reason != reason) {
+		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v",
+			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
 	}
 	if strings.Contains(string(text)+strings.Join(l.events.all(), ""), l.key) {
 		l.t.Error("the recovery key is in the status or in an event")
@@ -134,9 +147,19 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 }
 
 func restoring(stage backup.RecoveryStage, states ...backup.DatabaseState) backup.RecoveryReport {
-	r := backup.RecoveryReport{Stage: stage, Archive: "shop-k3v9x2", Until: time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC), Started: time.Now(), Total: len(states)}
+	r := backup.RecoveryReport{
+		Stage:   stage,
+		Archive: "shop-k3v9x2",
+		Until:   time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC),
+		Started: time.Now(),
+		Total:   len(states),
+	}
 	for i, s := range states {
-		r.Databases = append(r.Databases, backup.RecoveredDatabase{Name: fmt.Sprint("db", i), State: s, Message: "its reason"})
+		r.Databases = append(r.Databases, backup.RecoveredDatabase{
+			Name:    fmt.Sprint("db", i),
+			State:   s,
+			Message: "its reason",
+		})
 		if s == backup.DatabaseRestored {
 			r.Restored++
 		}
@@ -145,7 +168,11 @@ func restoring(stage backup.RecoveryStage, states ...backup.DatabaseState) backu
 }
 
 func obstacle(reason backup.ObstacleReason) backup.RecoveryReport {
-	return backup.RecoveryReport{Stage: backup.RecoveryPlanning, Archive: "shop-newer1", Obstacles: []backup.Obstacle{{Reason: reason, Message: "it is wrong"}}}
+	return backup.RecoveryReport{
+		Stage:     backup.RecoveryPlanning,
+		Archive:   "shop-newer1",
+		Obstacles: []backup.Obstacle{{Reason: reason, Message: "it is wrong"}},
+	}
 }
 
 func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
@@ -156,18 +183,27 @@ func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "kubectl create secret generic key")
 	l.createSecret(t, l.ns, "key", map[string]string{"key": l.key})
 	l.reports["shop-0 restore"] = obstacle(backup.ObstacleTime)
-	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "it is wrong. Nothing was restored yet", "kubectl delete sqli shop")
+	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "it is wrong. Nothing was restored yet",
+		"kubectl delete sqli shop")
 	l.reports["shop-0 restore"] = obstacle(backup.ObstacleNewerArchive)
 	l.expect(false, v1alpha1.ReasonNewerArchive, "restoreFrom.archive: shop-newer1", "ignore-newer-archive=shop-newer1")
 	l.reports["shop-0 restore"] = restoring(backup.RecoveryRestoring, backup.DatabaseRestoring, backup.DatabaseWaiting)
-	l.expect(false, v1alpha1.ReasonRestoringServer, "restoring 2 databases from archive shop-k3v9x2 to 2026-12-17T14:00:00Z")
+	l.expect(false, v1alpha1.ReasonRestoringServer,
+		"restoring 2 databases from archive shop-k3v9x2 to 2026-12-17T14:00:00Z")
 	if phase := l.instance(t, l.ns, "shop").Status.Phase; phase != v1alpha1.PhaseRestoring {
 		t.Errorf("the phase is %s", phase)
 	}
-	if err := l.cli.Create(t.Context(), object(t, "kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}}", l.ns)); err != nil {
+	if err := l.cli.Create(t.Context(),
+		object(t, "kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}}", l.ns)); err != nil {
 		t.Fatal(err)
 	}
-	pass(t, &login.Reconciler{Client: l.cli, Live: l.cli, Tasks: l, Clock: l.restore.Clock, NewPassword: func() (string, error) { return "Aa1!aaaaaa", nil }}, l.ns, "web", 1)
+	pass(t, &login.Reconciler{
+		Client:      l.cli,
+		Live:        l.cli,
+		Tasks:       l,
+		Clock:       l.restore.Clock,
+		NewPassword: func() (string, error) { return "Aa1!aaaaaa", nil },
+	}, l.ns, "web", 1)
 
 	l.reports["shop-0 restore"] = restoring(backup.RecoveryIncomplete, backup.DatabaseFailed, backup.DatabaseRestored)
 	l.expect(false, v1alpha1.ReasonRestoreIncomplete, "but not db0 (db0: its reason)", `{"spec":{"restoreFrom":null}}`)
@@ -204,32 +240,53 @@ func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 	l.reports["shop-0 finish"] = restoring(backup.RecoveryDone, backup.DatabaseRestored)
 	l.expect(true, v1alpha1.ReasonServerRestored)
 	s := l.group(t, l.ns, "shop").Status
-	if s.Restore.Phase != v1alpha1.ServerRestoreDone || l.tasks["shop-0 finish"].Key != "" || fmt.Sprint(s.Backup.EarlierArchives) != "[shop-k3v9x2]" {
+	if s.Restore.Phase != v1alpha1.ServerRestoreDone ||
+		l.tasks["shop-0 finish"].Key != "" ||
+		fmt.Sprint(s.Backup.EarlierArchives) != "[shop-k3v9x2]" {
 		t.Errorf("%+v, %+v", s.Restore, s.Backup)
 	}
 }
 
 func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance, `backup: {store: {s3: {bucket: own}}}, restoreFrom: {store: {s3: {bucket: sql, credentialsSecretRef: {name: keys}}}, `+
-		`server: prod/shop, pointInTime: "2026-12-17T14:00:00Z", databases: [orders], recoveryKeySecretRef: {name: key}, jobs: Enabled}`)
+	l := newRestoreLab(
+		t,
+		desired.KindInstance,
+		`backup: {store: {s3: {bucket: own}}}, restoreFrom: {store: {s3: {bucket: sql, credentialsSecretRef: {name: keys}}}, `+
+			`server: prod/shop, pointInTime: "2026-12-17T14:00:00Z", databases: [orders], recoveryKeySecretRef: {name: key}, jobs: Enabled}`,
+	)
 	l.createSecret(t, l.ns, "keys", map[string]string{backup.KeyAccessKeyID: "id", backup.KeySecretAccessKey: "hush"})
-	l.patch(t, l.instance(t, l.ns, "shop"), `{"metadata":{"annotations":{"`+v1alpha1.AnnotationIgnoreArchive+`":"shop-newer1"}}}`)
+	l.patch(t, l.instance(t, l.ns, "shop"),
+		`{"metadata":{"annotations":{"`+v1alpha1.AnnotationIgnoreArchive+`":"shop-newer1"}}}`)
 	l.step()
 	got := l.tasks["shop-0 restore"]
-	want := backup.Recovery{Server: "prod/shop", At: time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC), Databases: []string{"orders"}, IgnoredArchive: "shop-newer1"}
-	if !reflect.DeepEqual(got.From, want) || !got.EnableJobs || string(got.Key) != l.key || got.Store.SecretAccessKey != "hush" || got.Own.For.S3.Bucket != "own" {
+	want := backup.Recovery{
+		Server:         "prod/shop",
+		At:             time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC),
+		Databases:      []string{"orders"},
+		IgnoredArchive: "shop-newer1",
+	}
+	if !reflect.DeepEqual(got.From, want) ||
+		!got.EnableJobs ||
+		string(got.Key) != l.key ||
+		got.Store.SecretAccessKey != "hush" ||
+		got.Own.For.S3.Bucket != "own" {
 		t.Errorf("%+v", got)
 	}
 	for _, c := range [][2]string{
-		{`{"server":"other"}`, "restoreFrom is immutable"}, {`null`, ""}, {`{"store":{"s3":{"bucket":"sql"}},"server":"shop"}`, "cannot be added later"},
+		{`{"server":"other"}`, "restoreFrom is immutable"},
+		{`null`, ""},
+		{`{"store":{"s3":{"bucket":"sql"}},"server":"shop"}`, "cannot be added later"},
 	} {
-		err := l.cli.Patch(t.Context(), l.instance(t, l.ns, "shop"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restoreFrom":`+c[0]+`}}`)))
+		err := l.cli.Patch(t.Context(), l.instance(t, l.ns, "shop"),
+			client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restoreFrom":`+c[0]+`}}`)))
 		if (err != nil) != (c[1] != "") || (err != nil && !contains(err, c[1])) {
 			t.Errorf("%s: got %v, want %q", c[0], err, c[1])
 		}
 	}
-	err := l.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: other}\nspec: {acceptEula: \"Y\", restoreFrom: {store: {s3: {bucket: sql}}}}", l.ns))
+	err := l.cli.Create(t.Context(), object(t,
+		"kind: SQLServerInstance\nmetadata: {name: other}\nspec: {acceptEula: \"Y\", restoreFrom: {store: {s3: "+
+			"{bucket: sql}}}}", l.ns))
 	if !contains(err, "exactly one of archive and server") {
 		t.Errorf("without an archive: %v", err)
 	}
@@ -237,7 +294,8 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 
 func TestTheNameOfABackupReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance, `restoreFrom: {store: {s3: {bucket: sql}}, server: shop, pointInTime: "backup:old"}`)
+	l := newRestoreLab(t, desired.KindInstance,
+		`restoreFrom: {store: {s3: {bucket: sql}}, server: shop, pointInTime: "backup:old"}`)
 	l.step()
 	if got := l.tasks["shop-0 restore"].From; got.Backup != "old" || !got.At.Equal(backup.NoMoment()) {
 		t.Errorf("%+v", got)

@@ -27,7 +27,11 @@ import (
 type provingManagers struct{}
 
 func (provingManagers) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (ag.TaskAnswer, error) {
-	return ag.TaskAnswer{State: ag.TaskDone, Testable: []backup.Testable{{Name: "orders", Bytes: 1 << 20}}, Proofs: []backup.Proof{{Name: "orders", Marked: true}}}, nil
+	return ag.TaskAnswer{
+		State:    ag.TaskDone,
+		Testable: []backup.Testable{{Name: "orders", Bytes: 1 << 20}},
+		Proofs:   []backup.Proof{{Name: "orders", Marked: true}},
+	}, nil
 }
 
 // restoreTester returns the reconciler of restore tests with the rights and the PriorityClass of an installation.
@@ -39,7 +43,9 @@ func (l *backupLab) restoreTester() *restoretest.Reconciler {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l.cli.Create(t.Context(), objects[slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == "PriorityClass" })]); err != nil {
+	if err := l.cli.Create(t.Context(), objects[slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool {
+		return u.GetKind() == "PriorityClass"
+	})]); err != nil {
 		t.Fatal(err)
 	}
 	all, err := client.New(l.userWith(t, o), client.Options{Scheme: l.cli.Scheme()})
@@ -48,7 +54,9 @@ func (l *backupLab) restoreTester() *restoretest.Reconciler {
 	}
 	cli := client.NewNamespacedClient(all, l.ns)
 	return &restoretest.Reconciler{
-		Client: &kube.Client{Client: cli, Live: cli, Clock: l.clock, Recorder: l.events}, Tasks: provingManagers{}, PriorityClass: manifests.RestoreTestClass(o.Namespace),
+		Client:        &kube.Client{Client: cli, Live: cli, Clock: l.clock, Recorder: l.events},
+		Tasks:         provingManagers{},
+		PriorityClass: manifests.RestoreTestClass(o.Namespace),
 	}
 }
 
@@ -61,10 +69,14 @@ func TestARestoreTestGetsAPodThatNeverPreemptsAndAVolumeThatGoesWithIt(t *testin
 		o     client.Object
 		patch string
 	}{
-		{o: l.group(t, l.ns, "shop"), patch: `{"status":{"phase":"Healthy","backup":{"lastFullTime":"2026-01-01T00:00:00Z"}}}`},
+		{
+			o:     l.group(t, l.ns, "shop"),
+			patch: `{"status":{"phase":"Healthy","backup":{"lastFullTime":"2026-01-01T00:00:00Z"}}}`,
+		},
 		{o: l.pod(t, l.ns, "shop-0"), patch: `{"status":{"podIP":"10.0.0.1","podIPs":[{"ip":"10.0.0.1"}]}}`},
 	} {
-		if err := l.cli.Status().Patch(t.Context(), x.o, client.RawPatch(types.MergePatchType, []byte(x.patch))); err != nil {
+		if err := l.cli.Status().Patch(t.Context(), x.o,
+			client.RawPatch(types.MergePatchType, []byte(x.patch))); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -86,15 +98,21 @@ func TestARestoreTestGetsAPodThatNeverPreemptsAndAVolumeThatGoesWithIt(t *testin
 	instances, _ := instanceReconciler(l.cli, l.cli)
 	instances.Metrics, _ = metrics.New(registry)
 	pass(t, instances, l.ns, i.Name, 2)
-	if pod := l.pod(t, l.ns, i.ReplicaName()); pod == nil || *pod.Spec.PreemptionPolicy != corev1.PreemptNever || pod.Labels[v1alpha1.LabelRestoreTestOf] != "shop" {
+	if pod := l.pod(t, l.ns, i.ReplicaName()); pod == nil ||
+		*pod.Spec.PreemptionPolicy != corev1.PreemptNever ||
+		pod.Labels[v1alpha1.LabelRestoreTestOf] != "shop" {
 		t.Fatalf("the pod is %v", pod)
 	}
 	claim := &corev1.PersistentVolumeClaim{}
-	if err := l.cli.Get(t.Context(), client.ObjectKey{Namespace: l.ns, Name: "data-" + i.ReplicaName()}, claim); err != nil || !metav1.IsControlledBy(claim, i) {
+	if err := l.cli.Get(
+		t.Context(), client.ObjectKey{Namespace: l.ns, Name: "data-" + i.ReplicaName()}, claim,
+	); err != nil || !metav1.IsControlledBy(claim, i) {
 		t.Errorf("the PVC is owned by %v: %v", claim.OwnerReferences, err)
 	}
 	var secrets corev1.SecretList
-	if err := l.cli.List(t.Context(), &secrets, client.InNamespace(l.ns), client.MatchingLabels{v1alpha1.LabelInstance: i.Name}); err != nil || len(secrets.Items) == 0 ||
+	if err := l.cli.List(t.Context(), &secrets, client.InNamespace(l.ns), client.MatchingLabels{
+		v1alpha1.LabelInstance: i.Name,
+	}); err != nil || len(secrets.Items) == 0 ||
 		slices.ContainsFunc(secrets.Items, func(s corev1.Secret) bool { return !metav1.IsControlledBy(&s, i) }) {
 		t.Errorf("a Secret would outlive the instance: %v", err)
 	}

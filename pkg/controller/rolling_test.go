@@ -22,7 +22,10 @@ func healthyReport(holder string) agops.Report {
 	for i := range r.Snapshot.Replicas {
 		x := &r.Snapshot.Replicas[i]
 		x.Local.Role = ag.RoleSecondary
-		x.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}}}
+		x.Remote = &ag.Remote{
+			Connected: true,
+			Databases: []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}},
+		}
 		if x.Name == holder {
 			x.Local.Role = ag.RolePrimary
 			x.Pod.RoleLabel = ag.RolePrimary

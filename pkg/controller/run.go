@@ -42,8 +42,8 @@ import (
 const (
 	// shutdownTimeout gives running passes time to record what they did.
 	shutdownTimeout = 20 * time.Second
-	// clientQPS and clientBurst limit the requests to the API server for each kind. They are a ceiling for faults, and must not
-	// slow down many failovers at once.
+	// clientQPS and clientBurst limit the requests to the API server for each kind. They are a ceiling for faults, and
+	// must not slow down many failovers at once.
 	clientQPS, clientBurst = 400, 800
 	// eventsFrom names the controller in events.
 	eventsFrom = "kubectl-mssql-controller"
@@ -62,7 +62,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) err
 	if err := awaitAPI(ctx, cfg, o.HealthAddress, log); err != nil {
 		return kube.IgnoreCanceled(ctx, err)
 	}
-	return whileServed(ctx, cfg, o, log, namespacesAgain, func(ctx context.Context, o Options) error { return runManager(ctx, cfg, o, log) })
+	return whileServed(ctx, cfg, o, log, namespacesAgain, func(ctx context.Context, o Options) error {
+		return runManager(ctx, cfg, o, log)
+	})
 }
 
 func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logger) error {
@@ -91,8 +93,8 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	return fmt.Errorf("run the controller: %w", err)
 }
 
-// NewManager returns a manager with restricted caches, health and metrics endpoints, and leader election that releases its
-// Lease on exit.
+// NewManager returns a manager with restricted caches, health and metrics endpoints, and leader election
+// that releases its Lease on exit.
 func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	scheme, err := NewScheme()
 	if err != nil {
@@ -146,7 +148,12 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	if err := setupObjects(mgr, system.Tasks, clk, pacer.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
-	return setup(mgr, o, clk, m, system.Engine, pacer, servers{version: versions(system.Servers), manager: system.Observer.Managers.Status, tasks: system.Tasks, password: system.HasPassword})
+	return setup(mgr, o, clk, m, system.Engine, pacer, servers{
+		version:  versions(system.Servers),
+		manager:  system.Observer.Managers.Status,
+		tasks:    system.Tasks,
+		password: system.HasPassword,
+	})
 }
 
 // servers holds the ways in which the reconcilers reach servers and instance managers without the engine.
@@ -157,10 +164,22 @@ type servers struct {
 	password secrets.HasPasswordFunc
 }
 
-func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine group.Engine, pacer *pace.Pacer, reach servers) error {
+func setup(
+	mgr ctrl.Manager,
+	o Options,
+	clk clock.PassiveClock,
+	m *metrics.Metrics,
+	engine group.Engine,
+	pacer *pace.Pacer,
+	reach servers,
+) error {
 	c := &kube.Client{
-		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
-		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
+		Client:   mgr.GetClient(),
+		Live:     mgr.GetAPIReader(),
+		Scheme:   mgr.GetScheme(),
+		Recorder: mgr.GetEventRecorder(eventsFrom),
+		Clock:    clk,
+		Ends:     workload.NewEnds(),
 	}
 	if err := c.Register(mgr); err != nil {
 		return err
@@ -173,7 +192,13 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
-	instances := &standalone.Reconciler{Client: c, Phases: runner, Version: reach.version, Manager: reach.manager, Metrics: m}
+	instances := &standalone.Reconciler{
+		Client:  c,
+		Phases:  runner,
+		Version: reach.version,
+		Manager: reach.manager,
+		Metrics: m,
+	}
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}
@@ -181,7 +206,12 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 		return fmt.Errorf("set up the controller of restores: %w", err)
 	}
 	class := manifests.RestoreTestClass(cmp.Or(o.LeaderNamespace, manifests.DefaultNamespace))
-	if err := (&restoretest.Reconciler{Client: c, Tasks: reach.tasks, Metrics: m, PriorityClass: class}).SetupWithManager(mgr); err != nil {
+	if err := (&restoretest.Reconciler{
+		Client:        c,
+		Tasks:         reach.tasks,
+		Metrics:       m,
+		PriorityClass: class,
+	}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of restore tests: %w", err)
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
@@ -194,8 +224,9 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 func podSettings(o Options) phases.Settings {
 	resolv, _ := os.ReadFile(resolvConf) // without the file, the default domain applies
 	return phases.Settings{
-		OperatorImage: o.OperatorImage, OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
-		ClusterDomain: clusterDomain(string(resolv)),
+		OperatorImage:      o.OperatorImage,
+		OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
+		ClusterDomain:      clusterDomain(string(resolv)),
 	}
 }
 

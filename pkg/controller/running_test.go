@@ -36,10 +36,17 @@ type rolling struct {
 
 func newRolling(t *testing.T) *rolling {
 	t.Helper()
-	w := &rolling{apiServer: needAPIServer(t), t: t, report: healthyReport("shop-0"), clock: clocktesting.NewFakeClock(time.Now())}
+	w := &rolling{
+		apiServer: needAPIServer(t),
+		t:         t,
+		report:    healthyReport("shop-0"),
+		clock:     clocktesting.NewFakeClock(time.Now()),
+	}
 	w.ns, w.nodeName = w.namespace(t), w.node(t, "boot-1", true)
 	w.createGroup(t, w.ns, "shop", goodPassword)
-	w.r, _ = groupReconciler(w.cli, w.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return w.report, nil }})
+	w.r, _ = groupReconciler(w.cli, w.cli, &fakeEngine{
+		answer: func(ag.Key) (agops.Report, error) { return w.report, nil },
+	})
 	w.r.Clock = w.clock
 	w.passes()
 	for i := range 3 {
@@ -54,7 +61,9 @@ func (w *rolling) passes() { pass(w.t, w.r, w.ns, "shop", 2) }
 
 func (w *rolling) patch(text string) {
 	w.t.Helper()
-	if err := w.cli.Patch(w.t.Context(), w.group(w.t, w.ns, "shop"), client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
+	if err := w.cli.Patch(
+		w.t.Context(), w.group(w.t, w.ns, "shop"), client.RawPatch(types.MergePatchType, []byte(text)),
+	); err != nil {
 		w.t.Fatal(err)
 	}
 	w.passes()
@@ -82,7 +91,9 @@ func (w *rolling) restart(name string) {
 func (w *rolling) wantPaused(want bool) {
 	w.t.Helper()
 	g := w.group(w.t, w.ns, "shop")
-	if policy, err := state.Policy(g); err != nil || policy.Paused != want || (g.Status.Phase == v1alpha1.PhasePaused) != want {
+	if policy, err := state.Policy(g); err != nil ||
+		policy.Paused != want ||
+		(g.Status.Phase == v1alpha1.PhasePaused) != want {
 		w.t.Errorf("phase %s, the engine is paused: %t, want %t (%v)", g.Status.Phase, policy.Paused, want, err)
 	}
 }
@@ -127,7 +138,9 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				w.t.Fatal(err)
 			}
 			w.passes()
-			if c := status.FindCondition(w.group(w.t, w.ns, "shop").Status.Conditions, v1alpha1.ConditionDatabasesJoined); c.Reason != v1alpha1.ReasonInitFailed {
+			if c := status.FindCondition(
+				w.group(w.t, w.ns, "shop").Status.Conditions, v1alpha1.ConditionDatabasesJoined,
+			); c.Reason != v1alpha1.ReasonInitFailed {
 				w.t.Errorf("%+v", c)
 			}
 		},
@@ -169,7 +182,12 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				t.Fatal(err)
 			}
 			d.Status.Init = &v1alpha1.DatabaseInitStatus{ID: "run", Phase: v1alpha1.InitRunning, Replica: "shop-0"}
-			d.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: "False", Reason: v1alpha1.ReasonInitializing, LastTransitionTime: metav1.Now()}}
+			d.Status.Conditions = []metav1.Condition{{
+				Type:               "Ready",
+				Status:             "False",
+				Reason:             v1alpha1.ReasonInitializing,
+				LastTransitionTime: metav1.Now(),
+			}}
 			if err := w.cli.Status().Update(t.Context(), d); err != nil {
 				t.Fatal(err)
 			}
@@ -183,7 +201,9 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				t.Errorf("%+v", s.OutsideDatabases)
 			}
 			says := status.FindCondition(s.Conditions, v1alpha1.ConditionRollingChange).Message
-			if w.stopping("shop-0") || !strings.Contains(says, "init scripts of database erp") || !strings.Contains(says, "restart shop shop-0 -n "+w.ns) {
+			if w.stopping("shop-0") ||
+				!strings.Contains(says, "init scripts of database erp") ||
+				!strings.Contains(says, "restart shop shop-0 -n "+w.ns) {
 				t.Fatalf("it does not wait: %s", says)
 			}
 			old := w.pod(t, w.ns, "shop-0").UID
@@ -199,7 +219,8 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
+	if err := a.cli.Create(t.Context(),
+		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := instanceReconciler(a.cli, a.cli)
@@ -214,7 +235,9 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 		s.PodIPs = nil
 	})
 	pass(t, r, ns, "db", 2)
-	if err := a.cli.Patch(t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(moreMemory))); err != nil {
+	if err := a.cli.Patch(
+		t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(moreMemory)),
+	); err != nil {
 		t.Fatal(err)
 	}
 	wants := func(stopping bool, text string) {

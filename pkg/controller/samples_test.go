@@ -14,11 +14,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
-// The API server accepts more than the operator does: a sample must get its pods, and every field of it must have an effect.
+// The API server accepts more than the operator does: a sample must get its pods, and every field of it
+// must have an effect.
 func TestSamplesOfServersGetTheirPods(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	for file, pods := range map[string]int{"availabilitygroup.yaml": 3, "availabilitygroup-minimal.yaml": 3, "availabilitygroup-loadbalancer.yaml": 3, "instance.yaml": 1} {
+	for file, pods := range map[string]int{
+		"availabilitygroup.yaml":              3,
+		"availabilitygroup-minimal.yaml":      3,
+		"availabilitygroup-loadbalancer.yaml": 3,
+		"instance.yaml":                       1,
+	} {
 		text, err := os.ReadFile(filepath.Join("../../deploy/samples", file))
 		if err != nil {
 			t.Fatal(err)
@@ -30,7 +36,9 @@ func TestSamplesOfServersGetTheirPods(t *testing.T) {
 			if m == nil {
 				t.Fatalf("%s does not say how to create its Secret", file)
 			}
-			a.createSecret(t, ns, ref["name"], map[string]string{ref["key"]: printed.NewShell(t, "").Run(t, "printf %s "+string(m[1]))})
+			a.createSecret(t, ns, ref["name"], map[string]string{
+				ref["key"]: printed.NewShell(t, "").Run(t, "printf %s "+string(m[1])),
+			})
 		}
 		if err := a.cli.Create(t.Context(), u); err != nil {
 			t.Fatal(err)
@@ -53,7 +61,8 @@ func TestSamplesOfServersGetTheirPods(t *testing.T) {
 			t.Errorf("%s has %d pods, want %d", file, got, pods)
 		}
 		for _, c := range conditions {
-			if (c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue) || (c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue) {
+			if (c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue) ||
+				(c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue) {
 				t.Errorf("%s: %s: %s", file, c.Type, c.Message)
 			}
 		}

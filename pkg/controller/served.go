@@ -16,13 +16,20 @@ import (
 // namespacesAgain is how often the operator checks its rights in the watched namespaces.
 const namespacesAgain = 10 * time.Second
 
-// ErrNamespacesChanged means that the operator has lost or regained its rights in a watched namespace. The caller must restart
-// the process, because the namespaces of a cache cannot change.
+// ErrNamespacesChanged means that the operator has lost or regained its rights in a watched namespace. The caller must
+// restart the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// whileServed calls run with the watched namespaces in which the operator has its rights. When that set changes, it cancels run
-// and returns ErrNamespacesChanged.
-func whileServed(ctx context.Context, cfg *rest.Config, o Options, log logr.Logger, every time.Duration, run func(context.Context, Options) error) error {
+// whileServed calls run with the watched namespaces in which the operator has its rights. When that set changes, it
+// cancels run and returns ErrNamespacesChanged.
+func whileServed(
+	ctx context.Context,
+	cfg *rest.Config,
+	o Options,
+	log logr.Logger,
+	every time.Duration,
+	run func(context.Context, Options) error,
+) error {
 	if len(o.Namespaces) == 0 {
 		return run(ctx, o)
 	}

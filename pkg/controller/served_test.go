@@ -30,11 +30,12 @@ func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
 	t.Helper()
 	s := serving{started: make(chan Options, 1), ended: make(chan error, 1)}
 	go func() {
-		s.ended <- whileServed(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond, func(ctx context.Context, o Options) error {
-			s.started <- o
-			<-ctx.Done()
-			return nil
-		})
+		s.ended <- whileServed(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond,
+			func(ctx context.Context, o Options) error {
+				s.started <- o
+				<-ctx.Done()
+				return nil
+			})
 	}()
 	return s
 }
@@ -49,7 +50,9 @@ func (s serving) restarts(t *testing.T) {
 
 func (s serving) serves(t *testing.T, want ...string) Options {
 	t.Helper()
-	eventually(t, "the controller starts", func(context.Context) (bool, string) { return len(s.started) > 0, "it has not" })
+	eventually(t, "the controller starts", func(context.Context) (bool, string) {
+		return len(s.started) > 0, "it has not"
+	})
 	o := <-s.started
 	if slices.Sort(want); !slices.Equal(o.Namespaces, want) {
 		t.Fatalf("it serves %v, want %v", o.Namespaces, want)
@@ -90,8 +93,13 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	held := map[string][]client.Object{}
 	roles := map[string]*rbacv1.Role{}
 	for _, ns := range []string{revoked, deleted} {
-		for kind, finalizer := range map[string]string{"SQLServerDatabase": v1alpha1.FinalizerDatabase, "SQLServerLogin": v1alpha1.FinalizerLogin} {
-			o := object(t, "kind: "+kind+"\nmetadata: {name: x, finalizers: ["+finalizer+"]}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete}", ns)
+		for kind, finalizer := range map[string]string{
+			"SQLServerDatabase": v1alpha1.FinalizerDatabase,
+			"SQLServerLogin":    v1alpha1.FinalizerLogin,
+		} {
+			o := object(t,
+				"kind: "+kind+"\nmetadata: {name: x, finalizers: ["+finalizer+
+					"]}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete}", ns)
 			if err := errors.Join(a.cli.Create(t.Context(), o), a.cli.Delete(t.Context(), o)); err != nil {
 				t.Fatal(err)
 			}
@@ -115,7 +123,9 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	second := serve(t, cfg, all...)
 	engine := &fakeEngine{}
 	startController(t, cfg, second.serves(t, stays), engine)
-	eventually(t, "the group in the other namespace is looked at", func(context.Context) (bool, string) { return engine.count(stays, "shop") > 0, "no step" })
+	eventually(t, "the group in the other namespace is looked at", func(context.Context) (bool, string) {
+		return engine.count(stays, "shop") > 0, "no step"
+	})
 	for _, o := range held[deleted] {
 		eventually(t, "nothing holds the namespace", func(ctx context.Context) (bool, string) {
 			return apierrors.IsNotFound(a.cli.Get(ctx, client.ObjectKeyFromObject(o), o)), fmt.Sprint(o.GetFinalizers())
@@ -129,7 +139,9 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 
 	// With none of its namespaces a controller must not watch all. It waits for a Role.
 	none := serve(t, cfg, revoked)
-	eventually(t, "more steps", func(context.Context) (bool, string) { return engine.count(stays, "shop") > 5, "too few" })
+	eventually(t, "more steps", func(context.Context) (bool, string) {
+		return engine.count(stays, "shop") > 5, "too few"
+	})
 	roles[revoked].ResourceVersion = ""
 	roles[revoked].UID = ""
 	if err := a.cli.Create(t.Context(), roles[revoked]); err != nil {

@@ -25,7 +25,11 @@ func TestALoadBalancerForReadersHasNoAffinityUnlessAUserSetsIt(t *testing.T) {
 	}
 	after(`{"readOnlyListener":{"serviceType":"NodePort"}}`, "shop-ro", corev1.ServiceAffinityClientIP)
 	after(`{"readOnlyListener":{"serviceType":"LoadBalancer"}}`, "shop-ro", corev1.ServiceAffinityNone)
-	after(`{"additionalServices":[{"name":"reads","role":"Secondary","serviceType":"LoadBalancer"}]}`, "reads", corev1.ServiceAffinityNone)
+	after(
+		`{"additionalServices":[{"name":"reads","role":"Secondary","serviceType":"LoadBalancer"}]}`,
+		"reads",
+		corev1.ServiceAffinityNone,
+	)
 	sticky := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"sessionAffinity":"ClientIP"}}`))
 	if err := a.cli.Patch(t.Context(), a.service(t, ns, "shop-ro"), sticky); err != nil {
 		t.Fatal(err)

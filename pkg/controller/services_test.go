@@ -33,7 +33,8 @@ func (a apiServer) service(t *testing.T, ns, name string) *corev1.Service {
 func (a apiServer) change(t *testing.T, ns, name, spec string) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
-	if err := a.cli.Patch(t.Context(), g, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
+	if err := a.cli.Patch(t.Context(), g,
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -43,21 +44,34 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
-	a.change(t, ns, "shop", `{"listener":{"serviceType":"LoadBalancer","labels":{"team":"sales","app":"theirs"},"externalTrafficPolicy":"Local",
-		"loadBalancerSourceRanges":["10.0.0.0/8"],"loadBalancerClass":"example.com/internal"}}`)
+	a.change(
+		t,
+		ns,
+		"shop",
+		`{"listener":{"serviceType":"LoadBalancer","labels":{"team":"sales","app":"theirs"},"externalTrafficPolicy":"Local",
+		"loadBalancerSourceRanges":["10.0.0.0/8"],"loadBalancerClass":"example.com/internal"}}`,
+	)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	svc := a.service(t, ns, "shop-rw")
 	s := svc.Spec
-	if svc.Labels["team"] != "sales" || svc.Labels[v1alpha1.LabelApp] != "shop" || s.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal ||
-		len(s.LoadBalancerSourceRanges) != 1 || s.LoadBalancerClass == nil || *s.LoadBalancerClass != "example.com/internal" || s.Ports[0].NodePort == 0 {
+	if svc.Labels["team"] != "sales" ||
+		svc.Labels[v1alpha1.LabelApp] != "shop" ||
+		s.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal ||
+		len(s.LoadBalancerSourceRanges) != 1 ||
+		s.LoadBalancerClass == nil ||
+		*s.LoadBalancerClass != "example.com/internal" ||
+		s.Ports[0].NodePort == 0 {
 		t.Errorf("labels %v, %+v", svc.Labels, s)
 	}
 	// Back to the inside of the cluster: what only a load balancer has is gone, and said to have no effect.
 	a.change(t, ns, "shop", `{"listener":{"serviceType":"ClusterIP"}}`)
 	pass(t, r, ns, "shop", 1)
 	s = a.service(t, ns, "shop-rw").Spec
-	if s.Type != corev1.ServiceTypeClusterIP || s.Ports[0].NodePort != 0 || s.ExternalTrafficPolicy != "" || len(s.LoadBalancerSourceRanges) != 0 {
+	if s.Type != corev1.ServiceTypeClusterIP ||
+		s.Ports[0].NodePort != 0 ||
+		s.ExternalTrafficPolicy != "" ||
+		len(s.LoadBalancerSourceRanges) != 0 {
 		t.Errorf("%+v", s)
 	}
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored)
@@ -88,7 +102,9 @@ func TestWhatTheSpecLeavesOutOfAServiceStaysAsOthersSetIt(t *testing.T) {
 	if svc.Annotations["a"] != "b" {
 		t.Fatalf("it was not applied: %v", svc.Annotations)
 	}
-	if svc.Spec.Ports[0].NodePort != chosen || svc.Spec.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal || svc.Labels["cost-center"] != "7" {
+	if svc.Spec.Ports[0].NodePort != chosen ||
+		svc.Spec.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal ||
+		svc.Labels["cost-center"] != "7" {
 		t.Errorf("node port %d became %+v, labels %v", chosen, svc.Spec, svc.Labels)
 	}
 }
@@ -102,7 +118,9 @@ func TestSettingsThatKubernetesRejectsKeepNoPodFromBeingCreated(t *testing.T) {
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
-	if c.Reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(c.Message, "shop-rw") || !strings.Contains(c.Message, "10.0.0.0/99") {
+	if c.Reason != v1alpha1.ReasonInvalidSpec ||
+		!strings.Contains(c.Message, "shop-rw") ||
+		!strings.Contains(c.Message, "10.0.0.0/99") {
 		t.Errorf("%+v", c)
 	}
 	if n := len(a.pods(t, ns)); n != 3 {
@@ -119,9 +137,16 @@ func TestSettingsThatKubernetesRejectsKeepNoPodFromBeingCreated(t *testing.T) {
 func (a apiServer) lead(t *testing.T, ns, service, pod string) {
 	t.Helper()
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Namespace: ns, Name: service, Labels: map[string]string{discoveryv1.LabelServiceName: service}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: ns,
+			Name:      service,
+			Labels:    map[string]string{discoveryv1.LabelServiceName: service},
+		},
 		AddressType: discoveryv1.AddressTypeIPv4,
-		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: pod}}},
+		Endpoints: []discoveryv1.Endpoint{{
+			Addresses: []string{"10.0.0.1"},
+			TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: pod},
+		}},
 	}
 	if err := a.cli.Create(t.Context(), slice); err != nil {
 		t.Fatal(err)
@@ -152,12 +177,20 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	theirs := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "theirs"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}}
+	theirs := &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "theirs"},
+		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+	}
 	if err := a.cli.Create(t.Context(), theirs); err != nil {
 		t.Fatal(err)
 	}
 	a.createGroup(t, ns, "shop", goodPassword)
-	a.change(t, ns, "shop", `{"additionalServices":[{"name":"writes","serviceType":"NodePort"},{"name":"reads","role":"Secondary","port":1500},{"name":"all","role":"Any"},{"name":"theirs"}]}`)
+	a.change(
+		t,
+		ns,
+		"shop",
+		`{"additionalServices":[{"name":"writes","serviceType":"NodePort"},{"name":"reads","role":"Secondary","port":1500},{"name":"all","role":"Any"},{"name":"theirs"}]}`,
+	)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	if n := len(a.pods(t, ns)); n != 3 {
@@ -170,7 +203,9 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	for name, like := range map[string]string{"writes": "shop-rw", "reads": "shop-ro"} {
 		got := a.service(t, ns, name)
 		want := a.service(t, ns, like)
-		if got == nil || !maps.Equal(got.Spec.Selector, want.Spec.Selector) || got.Spec.SessionAffinity != want.Spec.SessionAffinity {
+		if got == nil ||
+			!maps.Equal(got.Spec.Selector, want.Spec.Selector) ||
+			got.Spec.SessionAffinity != want.Spec.SessionAffinity {
 			t.Errorf("%s does not lead where %s leads: %+v", name, like, got)
 		}
 	}
@@ -182,7 +217,13 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	}
 	a.change(t, ns, "shop", `{"additionalServices":[{"name":"reads","role":"Secondary"}]}`)
 	pass(t, r, ns, "shop", 1)
-	for name, stays := range map[string]bool{"writes": false, "all": false, "reads": true, "theirs": true, "shop-rw": true} {
+	for name, stays := range map[string]bool{
+		"writes":  false,
+		"all":     false,
+		"reads":   true,
+		"theirs":  true,
+		"shop-rw": true,
+	} {
 		if (a.service(t, ns, name) != nil) != stays {
 			t.Errorf("%s: want it there %v", name, stays)
 		}

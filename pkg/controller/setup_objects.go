@@ -25,37 +25,70 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 	recorder := mgr.GetEventRecorder(eventsFrom)
 	start := &declared.Start{Clock: clk, GroupsWait: groupsWait}
 	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
-		"SQLServerDatabase": &database.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start},
-		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start, NewPassword: secrets.NewPassword},
+		"SQLServerDatabase": &database.Reconciler{
+			Client:   mgr.GetClient(),
+			Live:     mgr.GetAPIReader(),
+			Tasks:    tasks,
+			Clock:    clk,
+			Recorder: recorder,
+			Start:    start,
+		},
+		"SQLServerLogin": &login.Reconciler{
+			Client:      mgr.GetClient(),
+			Live:        mgr.GetAPIReader(),
+			Tasks:       tasks,
+			Clock:       clk,
+			Recorder:    recorder,
+			Start:       start,
+			NewPassword: secrets.NewPassword,
+		},
 	} {
 		err := setupKind(mgr, kind, r.SetupWithManager)
 		if meta.IsNoMatchError(err) {
-			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs", "kind", kind)
-			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error { return setupLater(ctx, mgr, clk, kind, r.SetupWithManager) }))
+			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
+				"kind", kind)
+			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+				return setupLater(ctx, mgr, clk, kind, r.SetupWithManager)
+			}))
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return (&login.Monitoring{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk}).SetupWithManager(mgr)
+	return (&login.Monitoring{
+		Client: mgr.GetClient(),
+		Live:   mgr.GetAPIReader(),
+		Tasks:  tasks,
+		Clock:  clk,
+	}).SetupWithManager(mgr)
 }
 
 func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) error {
-	if _, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version); err != nil {
+	if _, err := mgr.GetRESTMapper().RESTMapping(
+		v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version,
+	); err != nil {
 		return err
 	}
 	return setup(mgr)
 }
 
 // setupLater waits until the CRD of a kind is installed, then sets up its controller. Failover keeps working meanwhile.
-func setupLater(ctx context.Context, mgr ctrl.Manager, clk clock.Clock, kind string, setup func(ctrl.Manager) error) error {
+func setupLater(
+	ctx context.Context,
+	mgr ctrl.Manager,
+	clk clock.Clock,
+	kind string,
+	setup func(ctrl.Manager) error,
+) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-clk.After(definitionAgain):
 		}
-		if _, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version); err != nil {
+		if _, err := mgr.GetRESTMapper().RESTMapping(
+			v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version,
+		); err != nil {
 			continue // the CRD is still missing, or the API server does not respond
 		}
 		mgr.GetLogger().Info("the CRD is there", "kind", kind)

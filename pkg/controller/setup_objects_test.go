@@ -31,7 +31,8 @@ func (g *growingAPI) RESTMapping(gk schema.GroupKind, _ ...string) (*meta.RESTMa
 	return &meta.RESTMapping{}, nil
 }
 
-// Helm installs no CRDs with an upgrade. When a person has done it, databases and logins are taken up without a restart.
+// Helm installs no CRDs with an upgrade. When a person has done it, databases and logins are taken up
+// without a restart.
 func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -39,12 +40,15 @@ func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 		began := time.Now()
 		calls := 0
 		setup := func(ctrl.Manager) error { calls++; return nil }
-		if err := setupLater(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil || calls != 1 || time.Since(began) != 3*definitionAgain {
+		if err := setupLater(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
+			calls != 1 ||
+			time.Since(began) != 3*definitionAgain {
 			t.Errorf("%v after %s, set up %d times", err, time.Since(began), calls)
 		}
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
-		if err := setupLater(ended, &growingAPI{}, clock.RealClock{}, "SQLServerLogin", setup); err != nil || calls != 1 {
+		if err := setupLater(ended, &growingAPI{}, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
+			calls != 1 {
 			t.Errorf("at the end of the operator: %v, set up %d times", err, calls)
 		}
 	})

@@ -23,10 +23,13 @@ func (l *restoreLab) annotate(key, value string) {
 
 func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance, "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, follow: true}, backup: {store: {s3: {bucket: sql}}}")
+	l := newRestoreLab(t, desired.KindInstance,
+		"restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, follow: true}, backup: {store: {s3: "+
+			"{bucket: sql}}}")
 	shop := func() *v1alpha1.SQLServerInstance { return l.instance(t, l.ns, "shop") }
 	remove := func() error {
-		return l.cli.Patch(t.Context(), shop(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restoreFrom":null}}`)))
+		return l.cli.Patch(t.Context(), shop(),
+			client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restoreFrom":null}}`)))
 	}
 	report := restoring(backup.RecoveryRestoring, backup.DatabaseRestored)
 	report.Standby = &backup.StandbyReport{State: backup.StandbyBehind, Problem: "db0: a log backup is missing"}
@@ -36,7 +39,9 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	l.expect(false, v1alpha1.ReasonStandby)
 	before := shop()
 	l.step()
-	if s := shop(); s.ResourceVersion != before.ResourceVersion || s.Status.Phase != v1alpha1.PhaseStandby || !l.tasks["shop-0 restore"].From.Follow ||
+	if s := shop(); s.ResourceVersion != before.ResourceVersion ||
+		s.Status.Phase != v1alpha1.PhaseStandby ||
+		!l.tasks["shop-0 restore"].From.Follow ||
 		status.FindCondition(s.Status.Conditions, v1alpha1.ConditionReady).Status != metav1.ConditionTrue {
 		t.Errorf("at rest, after version %s: %+v", before.ResourceVersion, s)
 	}
@@ -51,14 +56,25 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 		q.Kind = v1alpha1.RequestCutover
 		l.annotate(v1alpha1.AnnotationRequest, q.String())
 		l.step()
-		if last := shop().Status.LastRequest; l.tasks["shop-0 restore"].Cutover != nil || last.ID != q.ID || last.Result != v1alpha1.RequestRefused {
+		if last := shop().Status.LastRequest; l.tasks["shop-0 restore"].Cutover != nil ||
+			last.ID != q.ID ||
+			last.Result != v1alpha1.RequestRefused {
 			t.Errorf("%s: %+v", q.ID, last)
 		}
 	}
-	q := v1alpha1.Request{ID: "own", Kind: v1alpha1.RequestCutover, Cutover: &v1alpha1.CutoverRequest{UID: string(before.UID), Closure: "c", Hold: true, Without: []string{"x"}}}
+	q := v1alpha1.Request{
+		ID:      "own",
+		Kind:    v1alpha1.RequestCutover,
+		Cutover: &v1alpha1.CutoverRequest{UID: string(before.UID), Closure: "c", Hold: true, Without: []string{"x"}},
+	}
 	l.annotate(v1alpha1.AnnotationRequest, q.String())
 	l.step()
-	if got := l.tasks["shop-0 restore"].Cutover; !reflect.DeepEqual(got, &backup.Cutover{ID: "own", Closure: "c", Hold: true, Without: []string{"x"}}) {
+	if got := l.tasks["shop-0 restore"].Cutover; !reflect.DeepEqual(got, &backup.Cutover{
+		ID:      "own",
+		Closure: "c",
+		Hold:    true,
+		Without: []string{"x"},
+	}) {
 		t.Errorf("the task has %+v", got)
 	}
 
@@ -85,7 +101,9 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 		l.step()
 		var service corev1.Service
 		err := l.cli.Get(t.Context(), client.ObjectKey{Namespace: l.ns, Name: before.ServiceName()}, &service)
-		if closed := text != ""; err != nil || (service.Spec.Selector[v1alpha1.AnnotationClosed] != "") != closed || (shop().Status.Phase == v1alpha1.PhaseClosed) != closed {
+		if closed := text != ""; err != nil ||
+			(service.Spec.Selector[v1alpha1.AnnotationClosed] != "") != closed ||
+			(shop().Status.Phase == v1alpha1.PhaseClosed) != closed {
 			t.Errorf("with %q: %v, selector %v, phase %s", text, err, service.Spec.Selector, shop().Status.Phase)
 		}
 	}

@@ -40,7 +40,9 @@ func TestAClaimOfAnEarlierResourceGetsTheStorageClassOfTheSpec(t *testing.T) {
 			if c.bound {
 				a.bind(t, ns, "data-db-0")
 			}
-			if err := a.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: right}}", ns)); err != nil {
+			if err := a.cli.Create(t.Context(), object(t,
+				"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: "+
+					"{storageClassName: right}}", ns)); err != nil {
 				t.Fatal(err)
 			}
 			r, _ := instanceReconciler(a.cli, a.cli)
@@ -57,7 +59,8 @@ func TestAClaimOfAnEarlierResourceGetsTheStorageClassOfTheSpec(t *testing.T) {
 				t.Fatal(err)
 			}
 			told := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionConfigured)
-			if (told.Reason == v1alpha1.ReasonVolumePending) != (c.told != "") || !strings.Contains(told.Message, c.told) {
+			if (told.Reason == v1alpha1.ReasonVolumePending) != (c.told != "") ||
+				!strings.Contains(told.Message, c.told) {
 				t.Errorf("%+v, want %q", told, c.told)
 			}
 		})

@@ -30,10 +30,17 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 	var changes []string
 	for _, profile := range []string{"Fast", "Balanced", "Tolerant"} {
 		for _, values := range []string{
-			"", "renewSeconds: 1", "renewSeconds: 3", "renewSeconds: 3, authoritySeconds: 7", "renewSeconds: 6, authoritySeconds: 14",
+			"",
+			"renewSeconds: 1",
+			"renewSeconds: 3",
+			"renewSeconds: 3, authoritySeconds: 7",
+			"renewSeconds: 6, authoritySeconds: 14",
 			"authoritySeconds: 5, renewSeconds: 1", "authoritySeconds: 6", "statementSeconds: 1", "statementSeconds: 2",
 			"leaseSeconds: 9", "leaseSeconds: 14", "leaseSeconds: 29", "leaseSeconds: 30", "leaseSeconds: 31",
-			"marginMilliseconds: 999", "marginMilliseconds: 1499", "marginMilliseconds: 1999", "leaseSeconds: 60, marginMilliseconds: 2700",
+			"marginMilliseconds: 999",
+			"marginMilliseconds: 1499",
+			"marginMilliseconds: 1999",
+			"leaseSeconds: 60, marginMilliseconds: 2700",
 			"marginMilliseconds: 10001", "marginMilliseconds: 10000",
 		} {
 			changes = append(changes, "profile: "+profile+", "+values)
@@ -48,16 +55,27 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 		return s.Effective(), string(value)
 	}
 	for i, start := range starts {
-		g := object(t, fmt.Sprintf("kind: SQLServerAvailabilityGroup\nmetadata: {name: g%d}\nspec: {acceptEula: \"Y\", replicas: [{}], automaticFailover: {timing: {%s}}}", i, start), ns)
+		g := object(
+			t,
+			fmt.Sprintf("kind: SQLServerAvailabilityGroup\nmetadata: {name: g%d}\n"+
+				"spec: {acceptEula: \"Y\", replicas: [{}], automaticFailover: {timing: {%s}}}", i, start),
+			ns,
+		)
 		if err := a.cli.Create(t.Context(), g); err != nil {
 			t.Fatal(err)
 		}
 		old, stored := parse(start)
 		try := func(change, patch string) {
 			next, value := parse(change)
-			want := value == stored || (next.A >= old.A && next.Q >= old.Q && next.L >= old.L && next.M >= old.M && next.Validate() == nil &&
-				next.M <= 10*time.Second)
-			err := quick.Patch(t.Context(), g.DeepCopy(), client.RawPatch("application/json-patch+json", []byte(patch)), client.DryRunAll)
+			want := value == stored ||
+				(next.A >= old.A && next.Q >= old.Q && next.L >= old.L && next.M >= old.M && next.Validate() == nil &&
+					next.M <= 10*time.Second)
+			err := quick.Patch(
+				t.Context(),
+				g.DeepCopy(),
+				client.RawPatch("application/json-patch+json", []byte(patch)),
+				client.DryRunAll,
+			)
 			if (want && err != nil) || (!want && !contains(err, "spec.automaticFailover.timing")) {
 				t.Errorf("from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
 			}
@@ -75,7 +93,8 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
-	runs := map[string]v1alpha1.TimingProfile{"shop-0": v1alpha1.TimingBalanced, "shop-2": v1alpha1.TimingTolerant} // shop-1 does not say
+	// shop-1 does not say
+	runs := map[string]v1alpha1.TimingProfile{"shop-0": v1alpha1.TimingBalanced, "shop-2": v1alpha1.TimingTolerant}
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) {
 		report := healthyReport("shop-1")
 		for _, pod := range a.pods(t, ns) {
@@ -100,7 +119,8 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 		}
 	}
 	expect("")
-	patch := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"automaticFailover":{"timing":{"profile":"Tolerant"}}}}`))
+	patch := client.RawPatch("application/merge-patch+json",
+		[]byte(`{"spec":{"automaticFailover":{"timing":{"profile":"Tolerant"}}}}`))
 	if err := a.cli.Patch(t.Context(), a.group(t, ns, "shop"), patch); err != nil {
 		t.Fatal(err)
 	}

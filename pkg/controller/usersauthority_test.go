@@ -29,7 +29,8 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	says := func(condition, reason, words string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
-		if c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, condition); c.Reason != reason || !strings.Contains(c.Message, words) {
+		if c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, condition); c.Reason != reason ||
+			!strings.Contains(c.Message, words) {
 			t.Errorf("want %s with %q: %+v", reason, words, c)
 		}
 	}
@@ -49,7 +50,8 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 		t.Helper()
 		var m corev1.ConfigMap
 		must(a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "shop-ca"}, &m))
-		return strings.Contains(m.Data["ca.crt"], string(ca.Data(t)["tls.crt"])) && bytes.Contains(a.secretData(t, ns, "shop-ca")["ca.crt"], ca.Data(t)["tls.crt"])
+		return strings.Contains(m.Data["ca.crt"], string(ca.Data(t)["tls.crt"])) &&
+			bytes.Contains(a.secretData(t, ns, "shop-ca")["ca.crt"], ca.Data(t)["tls.crt"])
 	}
 
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonSecretMissing, "company")
@@ -58,9 +60,17 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 		c.NotBefore = time.Now().AddDate(0, 0, -70)
 		c.NotAfter = time.Now().AddDate(0, 0, 20)
 	})
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "company", Labels: map[string]string{v1alpha1.LabelUsable: "true"}}, Data: ca.Data(t)}
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: ns,
+			Name:      "company",
+			Labels:    map[string]string{v1alpha1.LabelUsable: "true"},
+		},
+		Data: ca.Data(t),
+	}
 	must(a.cli.Create(t.Context(), secret))
-	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec, "kubectl label secret company kubectl-mssql.io/usable=authority --overwrite -n "+ns)
+	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec,
+		"kubectl label secret company kubectl-mssql.io/usable=authority --overwrite -n "+ns)
 	if n := len(a.pods(t, ns)); n > 0 {
 		t.Errorf("%d servers start without the authority", n)
 	}
@@ -68,13 +78,16 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	secret.Labels[v1alpha1.LabelUsable] = v1alpha1.UsableAsAuthority
 	must(a.cli.Update(t.Context(), secret))
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec, "lack sql.example.com")
-	says(v1alpha1.ConditionCertificatesCurrent, v1alpha1.ReasonCertificateExpires, "Put a renewed CA into Secret company")
+	says(v1alpha1.ConditionCertificatesCurrent, v1alpha1.ReasonCertificateExpires,
+		"Put a renewed CA into Secret company")
 	first := served("tls.crt")
 	if first.CheckSignatureFrom(ca.Cert) != nil || !trusted(root) || !trusted(ca) || len(a.pods(t, ns)) != 3 ||
 		slices.ContainsFunc(first.DNSNames, func(name string) bool { return !strings.Contains(name, "."+ns+".svc") }) {
 		t.Errorf("issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
 	}
-	if own := served("ca.crt"); served("manager.crt").CheckSignatureFrom(own) != nil || own.Equal(ca.Cert) || bytes.Count(a.secretData(t, ns, "shop-0-tls")["ca.crt"], []byte("BEGIN")) != 1 {
+	if own := served("ca.crt"); served("manager.crt").CheckSignatureFrom(own) != nil ||
+		own.Equal(ca.Cert) ||
+		bytes.Count(a.secretData(t, ns, "shop-0-tls")["ca.crt"], []byte("BEGIN")) != 1 {
 		t.Error("the instance managers trust the company's CA")
 	}
 	var all corev1.SecretList
@@ -136,14 +149,62 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 		port            int32
 		says            string
 	}{
-		{change: `{"readOnlyListener":{"sessionAffinity":"None"}}`, service: "shop-ro", affinity: "None", port: 0, says: ""},
-		{change: `{"readOnlyListener":{"sessionAffinity":"ClientIP","serviceType":"LoadBalancer"}}`, service: "shop-ro", affinity: "ClientIP", port: 0, says: ""},
-		{change: `{"listener":{"serviceType":"LoadBalancer","healthCheckNodePort":30041}}`, service: "shop-rw", affinity: "None", port: 0, says: "no externalTrafficPolicy Local"},
-		{change: `{"listener":{"externalTrafficPolicy":"Local"}}`, service: "shop-rw", affinity: "None", port: 30041, says: ""},
-		{change: `{"listener":{"healthCheckNodePort":30042,"sessionAffinity":"ClientIP"}}`, service: "shop-rw", affinity: "ClientIP", port: 30041, says: "keeps healthCheckNodePort 30041"},
-		{change: `{"listener":{"externalTrafficPolicy":"Cluster"}}`, service: "shop-rw", affinity: "ClientIP", port: 0, says: "no externalTrafficPolicy Local"},
-		{change: `{"listener":{"externalTrafficPolicy":"Local"}}`, service: "shop-rw", affinity: "ClientIP", port: 30042, says: ""},
-		{change: `{"listener":{"healthCheckNodePort":null,"sessionAffinity":null}}`, service: "shop-rw", affinity: "None", port: 30042, says: ""},
+		{
+			change:   `{"readOnlyListener":{"sessionAffinity":"None"}}`,
+			service:  "shop-ro",
+			affinity: "None",
+			port:     0,
+			says:     "",
+		},
+		{
+			change:   `{"readOnlyListener":{"sessionAffinity":"ClientIP","serviceType":"LoadBalancer"}}`,
+			service:  "shop-ro",
+			affinity: "ClientIP",
+			port:     0,
+			says:     "",
+		},
+		{
+			change:   `{"listener":{"serviceType":"LoadBalancer","healthCheckNodePort":30041}}`,
+			service:  "shop-rw",
+			affinity: "None",
+			port:     0,
+			says:     "no externalTrafficPolicy Local",
+		},
+		{
+			change:   `{"listener":{"externalTrafficPolicy":"Local"}}`,
+			service:  "shop-rw",
+			affinity: "None",
+			port:     30041,
+			says:     "",
+		},
+		{
+			change:   `{"listener":{"healthCheckNodePort":30042,"sessionAffinity":"ClientIP"}}`,
+			service:  "shop-rw",
+			affinity: "ClientIP",
+			port:     30041,
+			says:     "keeps healthCheckNodePort 30041",
+		},
+		{
+			change:   `{"listener":{"externalTrafficPolicy":"Cluster"}}`,
+			service:  "shop-rw",
+			affinity: "ClientIP",
+			port:     0,
+			says:     "no externalTrafficPolicy Local",
+		},
+		{
+			change:   `{"listener":{"externalTrafficPolicy":"Local"}}`,
+			service:  "shop-rw",
+			affinity: "ClientIP",
+			port:     30042,
+			says:     "",
+		},
+		{
+			change:   `{"listener":{"healthCheckNodePort":null,"sessionAffinity":null}}`,
+			service:  "shop-rw",
+			affinity: "None",
+			port:     30042,
+			says:     "",
+		},
 	} {
 		a.change(t, ns, "shop", c.change)
 		pass(t, r, ns, "shop", 1)
@@ -153,10 +214,14 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 		}
 		conditions := a.group(t, ns, "shop").Status.Conditions
 		told := status.FindCondition(conditions, v1alpha1.ConditionSettingsIgnored).Message
-		if configured := status.FindCondition(conditions, v1alpha1.ConditionConfigured); configured.Status != metav1.ConditionTrue {
+		if configured := status.FindCondition(conditions,
+			v1alpha1.ConditionConfigured); configured.Status != metav1.ConditionTrue {
 			told += configured.Message
 		}
-		if svc.Spec.SessionAffinity != c.affinity || svc.Spec.HealthCheckNodePort != c.port || !strings.Contains(told, c.says) || (c.says == "" && told != "") {
+		if svc.Spec.SessionAffinity != c.affinity ||
+			svc.Spec.HealthCheckNodePort != c.port ||
+			!strings.Contains(told, c.says) ||
+			(c.says == "" && told != "") {
 			t.Errorf("%s: %s, port %d, and %q", c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
 		}
 	}

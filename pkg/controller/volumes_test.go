@@ -23,7 +23,8 @@ func TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	class := a.storageClass(t, true)
-	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " + class +
+	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " +
+		class +
 		", volumes: {log: {size: 2Gi}, tempdb: {size: 2Gi}, backup: {size: 2Gi}}}}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
@@ -74,26 +75,31 @@ func TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased(t *testing.T) {
 		}
 	}
 
-	if message := change(`{"backup":null}`); !strings.Contains(message, "mounted until") || pod.DeletionTimestamp != nil {
+	if message := change(`{"backup":null}`); !strings.Contains(message, "mounted until") ||
+		pod.DeletionTimestamp != nil {
 		t.Errorf("before the server has released the volume: %q, pod deleted at %v", message, pod.DeletionTimestamp)
 	}
 	if !desired.MountsClaim(pod, "backup-db-0") || !slices.Contains(pod.Spec.Containers[0].Args, "log,tempdb,backup") {
 		t.Errorf("the pod lacks volumes: %v", pod.Spec.Containers[0].Args)
 	}
 	released = []string{"backup"}
-	if message := change(`{}`); !strings.Contains(message, "kubectl delete pvc backup-db-0 -n "+ns) || pod.DeletionTimestamp == nil {
+	if message := change(`{}`); !strings.Contains(message, "kubectl delete pvc backup-db-0 -n "+ns) ||
+		pod.DeletionTimestamp == nil {
 		t.Errorf("afterwards: %q, pod deleted at %v", message, pod.DeletionTimestamp)
 	}
 
 	message := change(`{"log":{"size":"3Gi"},"backup":{"size":"2Gi"}}`)
-	if !strings.Contains(message, "log-db-0 from 2Gi to 3Gi") || len(i.Status.Volumes) != 3 || i.Status.Volumes[0].Requested != "3Gi" {
+	if !strings.Contains(message, "log-db-0 from 2Gi to 3Gi") ||
+		len(i.Status.Volumes) != 3 ||
+		i.Status.Volumes[0].Requested != "3Gi" {
 		t.Errorf("growing: %q, %+v", message, i.Status.Volumes)
 	}
 	if get("backup-db-0", claim); claim.Annotations[v1alpha1.AnnotationReleased] != "" {
 		t.Error("a volume that is in the spec again counts as released")
 	}
 	volume := &corev1.PersistentVolume{}
-	if err := a.cli.Get(t.Context(), types.NamespacedName{Name: claim.Spec.VolumeName}, volume); err != nil || volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+	if err := a.cli.Get(t.Context(), types.NamespacedName{Name: claim.Spec.VolumeName}, volume); err != nil ||
+		volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
 		t.Errorf("reclaim policy %s, %v", volume.Spec.PersistentVolumeReclaimPolicy, err)
 	}
 }
@@ -102,7 +108,8 @@ func TestANewVolumeIsAsLargeAsTheLargestOfItsKindAndAWitnessHasNone(t *testing.T
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", storage: {volumes: {log: {size: 2Gi}}}, " +
+	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", storage: {volumes: " +
+		"{log: {size: 2Gi}}}, " +
 		"replicas: [{}, {}, {availabilityMode: ConfigurationOnly}]}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
@@ -126,7 +133,9 @@ func TestANewVolumeIsAsLargeAsTheLargestOfItsKindAndAWitnessHasNone(t *testing.T
 	for _, c := range claims.Items {
 		got = append(got, c.Name+" "+c.Spec.Resources.Requests.Storage().String())
 	}
-	if want := []string{"data-shop-0 10Gi", "data-shop-1 10Gi", "data-shop-2 10Gi", "log-shop-0 4Gi", "log-shop-1 4Gi"}; !slices.Equal(got, want) {
+	if want := []string{
+		"data-shop-0 10Gi", "data-shop-1 10Gi", "data-shop-2 10Gi", "log-shop-0 4Gi", "log-shop-1 4Gi",
+	}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -135,7 +144,9 @@ func TestAServerIsNotStoppedForAVolumeThatCannotBeProvisioned(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
-	i := object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: "+a.storageClass(t, true)+"}}", ns)
+	i := object(t,
+		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: "+
+			a.storageClass(t, true)+"}}", ns)
 	if err := a.cli.Create(t.Context(), i); err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +159,10 @@ func TestAServerIsNotStoppedForAVolumeThatCannotBeProvisioned(t *testing.T) {
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
 	a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) { s.PodIP = "127.0.0.1" })
 
-	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "late-" + ns}, Provisioner: "example.com/disks"}
+	class := &storagev1.StorageClass{
+		ObjectMeta:  metav1.ObjectMeta{Name: "late-" + ns},
+		Provisioner: "example.com/disks",
+	}
 	patch := `{"spec":{"storage":{"volumes":{"tempdb":{"size":"2Gi","storageClassName":"` + class.Name + `"}}}}}`
 	if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 		t.Fatal(err)
@@ -159,7 +173,8 @@ func TestAServerIsNotStoppedForAVolumeThatCannotBeProvisioned(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := status.FindCondition(now.Status.Conditions, v1alpha1.ConditionConfigured)
-	if a.pod(t, ns, "db-0").DeletionTimestamp != nil || !strings.Contains(c.Message, "StorageClass "+class.Name+" does not exist") {
+	if a.pod(t, ns, "db-0").DeletionTimestamp != nil ||
+		!strings.Contains(c.Message, "StorageClass "+class.Name+" does not exist") {
 		t.Fatalf("the pod was deleted, or the class is not named: %s", c.Message)
 	}
 

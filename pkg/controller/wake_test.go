@@ -44,7 +44,9 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 	ns := a.namespace(t)
 	a.running(t, ns, "")
 	patchStatus := func(text string) {
-		if err := a.cli.Status().Patch(t.Context(), a.group(t, ns, "shop"), client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
+		if err := a.cli.Status().Patch(
+			t.Context(), a.group(t, ns, "shop"), client.RawPatch(types.MergePatchType, []byte(text)),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -55,12 +57,16 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 	if err := a.cli.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
-	engine := &restingEngine{fakeEngine: fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }}}
+	engine := &restingEngine{
+		fakeEngine: fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }},
+	}
 	startController(t, a.cfg, Options{Namespaces: []string{ns}}, engine)
 	rests := func(what string, after int) {
 		t.Helper()
 		eventually(t, what, func(context.Context) (bool, string) {
-			return engine.count(ns, "shop") > after && engine.glancing.Load(), fmt.Sprintf("%d passes, status %+v", engine.count(ns, "shop"), a.group(t, ns, "shop").Status)
+			return engine.count(ns, "shop") > after && engine.glancing.Load(), fmt.Sprintf(
+				"%d passes, status %+v", engine.count(ns, "shop"), a.group(t, ns, "shop").Status,
+			)
 		})
 	}
 	rests("the first rest", 0)
@@ -81,8 +87,12 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 	if n := engine.rests.Load(); n > 12 {
 		t.Errorf("the group began to rest %d times", n)
 	}
-	if err := a.cli.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop"}}); err != nil {
+	if err := a.cli.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop"},
+	}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the glances end with the group", func(context.Context) (bool, string) { return !engine.glancing.Load(), "" })
+	eventually(t, "the glances end with the group", func(context.Context) (bool, string) {
+		return !engine.glancing.Load(), ""
+	})
 }

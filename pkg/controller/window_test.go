@@ -38,10 +38,17 @@ type windowed struct {
 
 func newWindowed(t *testing.T) *windowed {
 	t.Helper()
-	w := &windowed{apiServer: needAPIServer(t), t: t, opens: time.Date(time.Now().Year()+1, time.April, 1, 3, 0, 0, 0, time.UTC)}
-	w.ns, w.nodeName, w.clock = w.namespace(t), w.node(t, "boot-1", true), clocktesting.NewFakeClock(w.opens.Add(-20*aDay))
-	spec := `{acceptEula: "Y", restartWindow: {schedule: "0 3 1 * *"}, storage: {storageClassName: ` + w.storageClass(t, true) + `}}`
-	if err := w.cli.Create(t.Context(), object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: "+spec, w.ns)); err != nil {
+	w := &windowed{
+		apiServer: needAPIServer(t),
+		t:         t,
+		opens:     time.Date(time.Now().Year()+1, time.April, 1, 3, 0, 0, 0, time.UTC),
+	}
+	w.ns, w.nodeName, w.clock = w.namespace(t), w.node(t, "boot-1", true),
+		clocktesting.NewFakeClock(w.opens.Add(-20*aDay))
+	spec := `{acceptEula: "Y", restartWindow: {schedule: "0 3 1 * *"}, storage: {storageClassName: ` +
+		w.storageClass(t, true) + `}}`
+	if err := w.cli.Create(t.Context(),
+		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: "+spec, w.ns)); err != nil {
 		t.Fatal(err)
 	}
 	w.r, _ = instanceReconciler(w.cli, w.cli)
@@ -63,7 +70,9 @@ func newWindowed(t *testing.T) *windowed {
 
 func (w *windowed) patch(text string) {
 	w.t.Helper()
-	if err := w.cli.Patch(w.t.Context(), w.instance(w.t, w.ns, "db"), client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
+	if err := w.cli.Patch(
+		w.t.Context(), w.instance(w.t, w.ns, "db"), client.RawPatch(types.MergePatchType, []byte(text)),
+	); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -104,7 +113,8 @@ func TestWindow_AChangeWaitsUntilItOpens(t *testing.T) {
 	w := newWindowed(t)
 	idle := w.rests()
 	w.patch(moreMemory)
-	w.wants(v1alpha1.ReasonRestartScheduled, "not applied yet", humanize.RFC3339(w.opens), "kubectl mssql restart db -n "+w.ns)
+	w.wants(v1alpha1.ReasonRestartScheduled, "not applied yet", humanize.RFC3339(w.opens),
+		"kubectl mssql restart db -n "+w.ns)
 	if c := w.condition(v1alpha1.ConditionProblemFound); c.Status == metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
@@ -173,7 +183,8 @@ func TestWindow_ThatNeverOpensRestartsNothing(t *testing.T) {
 	w := newWindowed(t)
 	w.patch(`{"spec":{"restartWindow":{"schedule":"0 3 31 4 *"}}}`)
 	w.wants(v1alpha1.ReasonRolloutComplete)
-	if c := w.condition(v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(c.Message, "spec.restartWindow never opens") {
+	if c := w.condition(v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonInvalidSpec ||
+		!strings.Contains(c.Message, "spec.restartWindow never opens") {
 		t.Errorf("%+v", c)
 	}
 	w.patch(moreMemory)
@@ -197,7 +208,8 @@ func TestWindow_RunningWorkCostsOneWindowAtMost(t *testing.T) {
 	w.manager.Archive = &backup.Summary{Running: &backup.Progress{Database: "erp"}}
 	w.patch(moreMemory)
 	w.clock.SetTime(w.opens)
-	w.wants(v1alpha1.ReasonRolloutWaits, "backup of database erp", "window closes at "+humanize.RFC3339(w.opens.Add(time.Hour)))
+	w.wants(v1alpha1.ReasonRolloutWaits, "backup of database erp",
+		"window closes at "+humanize.RFC3339(w.opens.Add(time.Hour)))
 	w.clock.Step(7 * time.Hour)
 	w.wants(v1alpha1.ReasonRestartScheduled, humanize.RFC3339(next))
 	if again := w.rests(); again != idle {
@@ -219,13 +231,16 @@ func TestWindow_AVolumeThatNeedsARemountWaitsUntilItIsAlmostFull(t *testing.T) {
 		t.Fatal(err)
 	}
 	claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
-		Type: corev1.PersistentVolumeClaimFileSystemResizePending, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(w.clock.Now().Add(-time.Hour)),
+		Type:               corev1.PersistentVolumeClaimFileSystemResizePending,
+		Status:             corev1.ConditionTrue,
+		LastTransitionTime: metav1.NewTime(w.clock.Now().Add(-time.Hour)),
 	}}
 	if err := w.cli.Status().Update(t.Context(), claim); err != nil {
 		t.Fatal(err)
 	}
 	w.wants(v1alpha1.ReasonRestartScheduled, "mounted again")
-	if c := w.condition(v1alpha1.ConditionProgressing); c.Status != metav1.ConditionFalse || w.condition(v1alpha1.ConditionStorageResizing).Reason != v1alpha1.ReasonRestartScheduled {
+	if c := w.condition(v1alpha1.ConditionProgressing); c.Status != metav1.ConditionFalse ||
+		w.condition(v1alpha1.ConditionStorageResizing).Reason != v1alpha1.ReasonRestartScheduled {
 		t.Errorf("%+v", c)
 	}
 	w.manager.Volumes = []ag.VolumeUse{{Kind: "data", TotalBytes: 10 << 30, UsedBytes: 10 << 30}}
@@ -241,7 +256,9 @@ func TestWindow_AFailedPassDoesNotAnnounceARestart(t *testing.T) {
 	sc := scope.New(desired.For(i), i)
 	sc.Pods["db-0"], sc.Outdated = w.pod(t, w.ns, "db-0"), []string{"db-0"}
 	status.InstanceFacts{Instance: i, Scope: sc, Err: context.DeadlineExceeded, Now: w.clock.Now()}.Fill(&i.Status)
-	if c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange); c.Reason != v1alpha1.ReasonRestartScheduled {
+	if c := status.FindCondition(
+		i.Status.Conditions, v1alpha1.ConditionRollingChange,
+	); c.Reason != v1alpha1.ReasonRestartScheduled {
 		t.Errorf("%+v", c)
 	}
 }

@@ -81,7 +81,12 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 		"it answers nowhere": func(s *benchServer) { s.frozen = true },
 		"its write lease cannot be renewed over the administrator connection": func(s *benchServer) {
 			s.busy = true
-			s.adminRenewal = &ag.Error{Kind: ag.ErrMsg, Number: 3637, All: []int32{3637}, Message: "not over this connection"}
+			s.adminRenewal = &ag.Error{
+				Kind:    ag.ErrMsg,
+				Number:  3637,
+				All:     []int32{3637},
+				Message: "not over this connection",
+			}
 		},
 		"the renewal is not answered there": func(s *benchServer) {
 			s.busy = true
@@ -126,9 +131,19 @@ func TestAdmin_ASecondaryLeavesTheConnectionToPeople(t *testing.T) {
 func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 	t.Parallel()
 	for name, refusal := range map[string]*ag.Error{
-		"a logon trigger":          {Kind: ag.ErrMsg, Number: 17892, All: []int32{17892}, Message: "Logon failed due to trigger execution"},
-		"no free user connections": {Kind: ag.ErrMsg, Number: 17809, All: []int32{17809}, Message: "the maximum number has been reached"},
-		"another password":         {Kind: ag.ErrLogin, Number: 18456, All: []int32{18456}, Message: "Login failed"},
+		"a logon trigger": {
+			Kind:    ag.ErrMsg,
+			Number:  17892,
+			All:     []int32{17892},
+			Message: "Logon failed due to trigger execution",
+		},
+		"no free user connections": {
+			Kind:    ag.ErrMsg,
+			Number:  17809,
+			All:     []int32{17809},
+			Message: "the maximum number has been reached",
+		},
+		"another password": {Kind: ag.ErrLogin, Number: 18456, All: []int32{18456}, Message: "Login failed"},
 	} {
 		refuse := func(b *bench) { b.sql.with(func(s *benchServer) { s.refuses = refusal }) }
 		survives := func(t *testing.T, b *bench) {
@@ -174,7 +189,15 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 			ready bool
 		}{
 			{err: &ag.Error{Kind: ag.ErrTimeout, Message: "no answer"}, ready: false},
-			{err: &ag.Error{Kind: ag.ErrMsg, Number: local.MsgLogonTrigger, All: []int32{local.MsgLogonTrigger}, Message: "Logon failed due to trigger execution"}, ready: true},
+			{
+				err: &ag.Error{
+					Kind:    ag.ErrMsg,
+					Number:  local.MsgLogonTrigger,
+					All:     []int32{local.MsgLogonTrigger},
+					Message: "Logon failed due to trigger execution",
+				},
+				ready: true,
+			},
 		} {
 			b.m.EnterLogin(t.Context(), tt.err)
 			if err := monitor.Ready(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {

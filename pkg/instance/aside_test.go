@@ -20,7 +20,11 @@ func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < commitrule.AsidePatience; b.run(commitrule.AsideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
-			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.Config.UID, Epoch: b.m.stateFile.Get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
+			ID:    "step-aside/x",
+			Kind:  ag.TaskStepAside,
+			AGUID: b.m.Config.UID,
+			Epoch: b.m.stateFile.Get().Authority.Epoch,
+			Aside: &ag.AsideTask{Replica: replica},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -77,7 +81,8 @@ func TestStepAside_IsRefusedWhereCommitsNeedTheReplica(t *testing.T) {
 	inBenchWith(t, func(b *bench) { b.m.Config.Commit.Required = true }, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
 		b.run(10 * time.Second)
-		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused || !strings.Contains(a.Error.Message, "1 secondaries") {
+		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused ||
+			!strings.Contains(a.Error.Message, "1 secondaries") {
 			t.Errorf("got %s (%v)", a.State, a.Error)
 		}
 		b.sql.with(func(s *benchServer) {
@@ -118,7 +123,9 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 	inBenchWith(t, asSecondary, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		stop(t, b)
-		if want := []string{"step-aside of ag1-1", "step-aside of ag1-1", "step-aside of ag1-1"}; !slices.Equal(b.peers.tasks, want) {
+		if want := []string{
+			"step-aside of ag1-1", "step-aside of ag1-1", "step-aside of ag1-1",
+		}; !slices.Equal(b.peers.tasks, want) {
 			t.Errorf("asked for %q", b.peers.tasks)
 		}
 		b.run(time.Minute)
@@ -212,20 +219,30 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		k         int32
 	}{
 		{name: "it has restarted", meanwhile: func(*bench) {}, k: 1},
-		{name: "it is about to stop again", meanwhile: func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) }, k: 0},
-		{name: "a database is joining", meanwhile: func(b *bench) {
-			done, err := b.m.keeper.WithoutSecondaries(b.t.Context())
-			if err != nil {
-				b.t.Fatal(err)
-			}
-			b.t.Cleanup(done)
-			b.run(4 * time.Second) // the keeper sees again that the replica is down
-		}, k: 0},
+		{
+			name:      "it is about to stop again",
+			meanwhile: func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) },
+			k:         0,
+		},
+		{
+			name: "a database is joining",
+			meanwhile: func(b *bench) {
+				done, err := b.m.keeper.WithoutSecondaries(b.t.Context())
+				if err != nil {
+					b.t.Fatal(err)
+				}
+				b.t.Cleanup(done)
+				b.run(4 * time.Second) // the keeper sees again that the replica is down
+			},
+			k: 0,
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			inBench(t, func(t *testing.T, b *bench) {
-				synchronized := func(is bool) { b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": is} }) }
+				synchronized := func(is bool) {
+					b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": is} })
+				}
 				synchronized(true)
 				b.run(10 * time.Second)
 				if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {

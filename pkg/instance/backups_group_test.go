@@ -26,22 +26,33 @@ func (p managerPeers) BackupFacts(ctx context.Context, peer managerapi.Peer) (ma
 	return handler{m}.BackupFacts(ctx)
 }
 
-// The scheduler beside the real loops for the Lease and for joining: package backups has the scenarios, with stand-ins for those.
+// The scheduler beside the real loops for the Lease and for joining: package backups has the scenarios,
+// with stand-ins for those.
 func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
 		bucket := storetest.New()
-		policy := backup.Policy{Mode: backup.ModeManaged, Archive: "ag1-test01", Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 1}
+		policy := backup.Policy{
+			Mode:               backup.ModeManaged,
+			Archive:            "ag1-test01",
+			Full:               backup.Never,
+			Differential:       backup.Never,
+			LogIntervalSeconds: 3600,
+			RetentionDays:      1,
+		}
 		ctx, cancel := context.WithCancel(t.Context())
 		var loops sync.WaitGroup
 		t.Cleanup(func() { cancel(); loops.Wait() })
 		g.declared(0, "orders")
 		for _, m := range g.managers {
 			m.site.Ports = spool.Ports{
-				Disk: spool.Directory(t.TempDir()), Policy: func() *backup.Policy { return &policy },
+				Disk:        spool.Directory(t.TempDir()),
+				Policy:      func() *backup.Policy { return &policy },
 				Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
-				Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return spool.InProcess(bucket), nil },
+				Connect: func(backup.Location, backup.Credentials) (spool.Remote, error) {
+					return spool.InProcess(bucket), nil
+				},
 			}
 			loops.Go(func() { m.backups.Rounds(ctx) })
 			loops.Go(func() { m.backups.TaskRounds(ctx) })
@@ -60,7 +71,13 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 		g.failover(0, 1)
 		restorable(1, written)
 		g.until("a requested log backup is done", func() bool {
-			a, err := handler{g.managers[1]}.Task(ctx, ag.Task{ID: "log", Kind: ag.TaskBackup, AGUID: g.managers[1].Config.UID, Epoch: g.epoch(), Backup: &ag.BackupTask{Log: true}})
+			a, err := handler{g.managers[1]}.Task(ctx, ag.Task{
+				ID:     "log",
+				Kind:   ag.TaskBackup,
+				AGUID:  g.managers[1].Config.UID,
+				Epoch:  g.epoch(),
+				Backup: &ag.BackupTask{Log: true},
+			})
 			if err != nil || a.Error != nil {
 				t.Fatalf("%+v, %v", a.Error, err)
 			}

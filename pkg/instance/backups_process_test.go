@@ -41,14 +41,26 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Name: "db"}).Nodes[0]
 	// Without a row in msdb, the manifest comes from the header, whose GUIDs the driver gives as bytes.
-	for _, batch := range []string{"CREATE DATABASE orders", "ALTER DATABASE orders SET RECOVERY FULL", "EXEC mssqlsim.fault @kind = 'nohistory', @on = 1"} {
+	for _, batch := range []string{
+		"CREATE DATABASE orders",
+		"ALTER DATABASE orders SET RECOVERY FULL",
+		"EXEC mssqlsim.fault @kind = 'nohistory', @on = 1",
+	} {
 		if _, err := node.Open(t, nil).ExecContext(t.Context(), batch); err != nil {
 			t.Fatal(err)
 		}
 	}
 	cfg := standalone(t)
 	cfg.Port = int32(node.Port) //nolint:gosec // a port
-	cfg.Backup = &backup.Policy{Mode: backup.ModeManaged, Store: place, Archive: "db-test01", Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 30, RetentionDays: 1}
+	cfg.Backup = &backup.Policy{
+		Mode:               backup.ModeManaged,
+		Store:              place,
+		Archive:            "db-test01",
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 30,
+		RetentionDays:      1,
+	}
 	dir, o := prepareRun(t, cfg)
 	text, _ := json.Marshal(credentials)
 	write(t, filepath.Join(dir, backup.CredentialsFile), string(text))
@@ -65,13 +77,17 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 	}
 	eventually(t, "the first full backup is in the store", func() bool {
 		var report managerapi.Report
-		return json.Unmarshal(fetch(managerapi.PathReport), &report) == nil && report.Backups != nil && !report.Backups.Until.IsZero()
+		return json.Unmarshal(fetch(managerapi.PathReport), &report) == nil &&
+			report.Backups != nil &&
+			!report.Backups.Until.IsZero()
 	})
 	var timeline backup.Timeline
-	if err := json.Unmarshal(fetch(managerapi.PathBackups), &timeline); err != nil || !slices.ContainsFunc(timeline.Databases, func(d backup.DatabaseTimeline) bool { return d.Name == "orders" }) {
+	if err := json.Unmarshal(fetch(managerapi.PathBackups), &timeline); err != nil ||
+		!slices.ContainsFunc(timeline.Databases, func(d backup.DatabaseTimeline) bool { return d.Name == "orders" }) {
 		t.Errorf("%+v, %v", timeline, err)
 	}
-	if metrics := string(fetch("/metrics")); !strings.Contains(metrics, `mssql_backup_restorable_timestamp_seconds{database="orders"} 1.`) {
+	if metrics := string(fetch("/metrics")); !strings.Contains(metrics,
+		`mssql_backup_restorable_timestamp_seconds{database="orders"} 1.`) {
 		t.Error(metrics)
 	}
 	remote, err := cloud.Open(place, credentials)
@@ -83,10 +99,15 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	plan, err := a.Plan(t.Context(), archive.Request{Database: "orders"})
-	if err != nil || plan.Steps[0].Set.Zone != "Europe/Berlin" || plan.Steps[0].Set.Files[0].SHA256 == "" || time.Since(plan.Until).Abs() > 30*time.Minute {
+	if err != nil ||
+		plan.Steps[0].Set.Zone != "Europe/Berlin" ||
+		plan.Steps[0].Set.Files[0].SHA256 == "" ||
+		time.Since(plan.Until).Abs() > 30*time.Minute {
 		t.Errorf("%+v, %v", plan, err)
 	}
-	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil || r.ended() != 0 || r.logs.has(credentials.SecretAccessKey) {
+	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil ||
+		r.ended() != 0 ||
+		r.logs.has(credentials.SecretAccessKey) {
 		t.Errorf("exit code %d, %v", r.code, err)
 	}
 }

@@ -94,14 +94,29 @@ func newBenchOf(t testing.TB, dir string) *bench {
 	t.Helper()
 	server, files := instancetest.NewServer(t, dir)
 	cfg := server.Config
-	b := &bench{clock: server.Clock.(*instancetest.Clock), peers: &benchPeers{answer: map[string]bool{}}, file: files.State}
+	b := &bench{
+		clock: server.Clock.(*instancetest.Clock),
+		peers: &benchPeers{answer: map[string]bool{}},
+		file:  files.State,
+	}
 	b.sql = &benchServer{
-		role: ag.RolePrimary, leaseUntil: time.Now().Add(cfg.Timing.L.Duration), lease: true, k: 1,
-		sync: map[string]bool{"ag1-1": true, "ag1-2": true}, group: cfg.Group,
+		role:       ag.RolePrimary,
+		leaseUntil: time.Now().Add(cfg.Timing.L.Duration),
+		lease:      true,
+		k:          1,
+		sync:       map[string]bool{"ag1-1": true, "ag1-2": true},
+		group:      cfg.Group,
 	}
 	b.api = newBenchAPI(cfg, ag.Authority{
-		AGUID: cfg.UID, Holder: server.Run, Epoch: 5, LastPrimary: "ag1-0",
-		Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}}},
+		AGUID:       cfg.UID,
+		Holder:      server.Run,
+		Epoch:       5,
+		LastPrimary: "ag1-0",
+		Rule: ag.CommitRule{
+			Number: 3,
+			K:      1,
+			Set:    []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}},
+		},
 	})
 	server.Peers = b.peers
 	server.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
@@ -131,7 +146,12 @@ func newBenchOf(t testing.TB, dir string) *bench {
 			}
 		})
 		if taken {
-			return nil, &ag.Error{Kind: ag.ErrMsg, Number: 17810, All: []int32{17810}, Message: "a dedicated administrator connection already exists"}
+			return nil, &ag.Error{
+				Kind:    ag.ErrMsg,
+				Number:  17810,
+				All:     []int32{17810},
+				Message: "a dedicated administrator connection already exists",
+			}
 		}
 		return &benchConn{server: b.sql, admin: true}, nil
 	}
@@ -142,7 +162,12 @@ func newBenchOf(t testing.TB, dir string) *bench {
 // assemble creates the manager. Call it again after a change of the run, the timing or the API server.
 func (b *bench) assemble(server *local.Server) {
 	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
-	b.m = assemble(server, b.file, firstState(server, b.file), outside{api: b.api, reach: connect, lists: b.lists, spool: b.spool})
+	b.m = assemble(server, b.file, firstState(server, b.file), outside{
+		api:   b.api,
+		reach: connect,
+		lists: b.lists,
+		spool: b.spool,
+	})
 }
 
 // run lets virtual time pass.
@@ -337,25 +362,64 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 	case batch == tsql.ManagerCopies(s.group):
 		return []mssql.Result{
 			{
-				Columns: []string{"replica_server_name", "database_name", "synchronization_state", "is_suspended", "log_send_queue_size", "redo_queue_size", "secondary_lag_seconds", "database_state", "suspend_reason", "log_reuse"},
+				Columns: []string{
+					"replica_server_name", "database_name", "synchronization_state", "is_suspended",
+					"log_send_queue_size", "redo_queue_size", "secondary_lag_seconds", "database_state",
+					"suspend_reason", "log_reuse",
+				},
 				Rows: [][]any{
 					{"AG1-0", "db", int64(2), false, nil, nil, nil, int64(0), nil, "AVAILABILITY_REPLICA"},
-					{"AG1-1", "db", int64(1), true, int64(3), int64(2), int64(7), nil, int64(0), "AVAILABILITY_REPLICA"},
+					{
+						"AG1-1",
+						"db",
+						int64(1),
+						true,
+						int64(3),
+						int64(2),
+						int64(7),
+						nil,
+						int64(0),
+						"AVAILABILITY_REPLICA",
+					},
 					{"AG1-1", "logs", int64(1), false, int64(0), int64(0), int64(7), nil, nil, "NOTHING"},
 					{"AG1-2", "db", nil, nil, nil, nil, nil, nil, nil, nil},
 				},
 			},
 			{Columns: []string{"state", "expiry_date"}, Rows: [][]any{{int64(0), time.Unix(1900000000, 0).UTC()}}},
 			{
-				Columns: []string{"replica_server_name", "database_name", "current_state", "is_source", "failure_state_desc", "number_of_attempts", "start_time", "completion_time"},
+				Columns: []string{
+					"replica_server_name", "database_name", "current_state", "is_source", "failure_state_desc",
+					"number_of_attempts", "start_time", "completion_time",
+				},
 				Rows: [][]any{
 					{"AG1-2", "db", "SEEDING", true, nil, int64(2), time.Unix(1800000100, 0).UTC(), nil},
-					{"AG1-2", "db", "FAILED", true, "Seeding Check Message Timeout", int64(1), time.Unix(1800000000, 0).UTC(), time.Unix(1800000050, 0).UTC()},
+					{
+						"AG1-2",
+						"db",
+						"FAILED",
+						true,
+						"Seeding Check Message Timeout",
+						int64(1),
+						time.Unix(1800000000, 0).UTC(),
+						time.Unix(1800000050, 0).UTC(),
+					},
 				},
 			},
 			{
-				Columns: []string{"local_database_name", "remote_machine_name", "role", "transfer_rate_bytes_per_second", "transferred_size_bytes", "database_size_bytes", "estimate_time_complete_utc", "failure_message"},
-				Rows:    [][]any{{"db", "TCP://ag1-2.ag1.default.svc:5022", "Source", int64(100), int64(610), int64(1000), nil, nil}},
+				Columns: []string{
+					"local_database_name", "remote_machine_name", "role", "transfer_rate_bytes_per_second",
+					"transferred_size_bytes", "database_size_bytes", "estimate_time_complete_utc", "failure_message",
+				},
+				Rows: [][]any{{
+					"db",
+					"TCP://ag1-2.ag1.default.svc:5022",
+					"Source",
+					int64(100),
+					int64(610),
+					int64(1000),
+					nil,
+					nil,
+				}},
 			},
 		}, nil
 	case batch == tsql.SuspendDatabase("db"), batch == tsql.ResumeDatabase("db"):
@@ -367,7 +431,10 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		if s.suspended {
 			sync = 0
 		}
-		return []mssql.Result{{Columns: []string{"database_name", "is_suspended", "synchronization_state"}, Rows: [][]any{{"db", s.suspended, sync}}}}, nil
+		return []mssql.Result{{
+			Columns: []string{"database_name", "is_suspended", "synchronization_state"},
+			Rows:    [][]any{{"db", s.suspended, sync}},
+		}}, nil
 	case batch == tsql.Checkpoint("db"):
 		if s.idle != "" {
 			s.sync[s.idle] = true
@@ -386,7 +453,12 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 
 func (s *benchServer) renew(seconds string) error {
 	if !s.lease {
-		return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgLeaseNotEnabled, All: []int32{ag.MsgLeaseNotEnabled}, Message: "no lease"}
+		return &ag.Error{
+			Kind:    ag.ErrMsg,
+			Number:  ag.MsgLeaseNotEnabled,
+			All:     []int32{ag.MsgLeaseNotEnabled},
+			Message: "no lease",
+		}
 	}
 	n, err := strconv.Atoi(seconds)
 	if err != nil {
@@ -394,7 +466,12 @@ func (s *benchServer) renew(seconds string) error {
 	}
 	until := time.Now().Add(time.Duration(n) * time.Second)
 	if !s.fresh && s.leaseUntil.After(until) {
-		return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgLeaseShorter, All: []int32{ag.MsgLeaseShorter}, Message: "it lasts longer"}
+		return &ag.Error{
+			Kind:    ag.ErrMsg,
+			Number:  ag.MsgLeaseShorter,
+			All:     []int32{ag.MsgLeaseShorter},
+			Message: "it lasts longer",
+		}
 	}
 	s.leaseUntil = until
 	s.fresh = false
@@ -408,13 +485,28 @@ func (s *benchServer) stateResults() []mssql.Result {
 		ticks = max(0, int64(time.Until(s.leaseUntil)/cmp.Or(s.unit, time.Millisecond)))
 	}
 	group := mssql.Result{
-		Columns: []string{"group_id", "sequence_number", "required_to_commit", "role", "lease_ticks", "commit_pending_seconds", "primary_replica"},
+		Columns: []string{
+			"group_id", "sequence_number", "required_to_commit", "role", "lease_ticks", "commit_pending_seconds",
+			"primary_replica",
+		},
 	}
 	replicas := mssql.Result{Columns: []string{"replica_server_name", "availability_mode"}}
 	links := mssql.Result{Columns: []string{"replica_server_name", "connected_state"}}
-	copies := mssql.Result{Columns: []string{"replica_server_name", "database_name", "is_local", "synchronization_state", "database_state"}}
+	copies := mssql.Result{
+		Columns: []string{
+			"replica_server_name", "database_name", "is_local", "synchronization_state", "database_state",
+		},
+	}
 	if s.role != ag.RoleNone {
-		group.Rows = [][]any{{"GROUP-1", int64(7), int64(s.k), int64(slices.Index(ag.Roles, s.role)), ticks, int64(s.pending / time.Second), cmp.Or(s.primary, "AG1-0")}}
+		group.Rows = [][]any{{
+			"GROUP-1",
+			int64(7),
+			int64(s.k),
+			int64(slices.Index(ag.Roles, s.role)),
+			ticks,
+			int64(s.pending / time.Second),
+			cmp.Or(s.primary, "AG1-0"),
+		}}
 		for _, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
 			// NOT SYNCHRONIZING, DISCONNECTED
 			state := int64(0)
@@ -433,7 +525,11 @@ func (s *benchServer) stateResults() []mssql.Result {
 		}
 	}
 	return []mssql.Result{
-		{Columns: []string{tsql.ServerTimeColumn}, Rows: [][]any{{time.Now().UTC().Add(s.ahead)}}}, group, replicas, links, copies,
+		{Columns: []string{tsql.ServerTimeColumn}, Rows: [][]any{{time.Now().UTC().Add(s.ahead)}}},
+		group,
+		replicas,
+		links,
+		copies,
 	}
 }
 
@@ -588,7 +684,11 @@ type benchPeers struct {
 	databasesErr error
 }
 
-func (p *benchPeers) Failsafe(_ context.Context, peer managerapi.Peer, _ managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
+func (p *benchPeers) Failsafe(
+	_ context.Context,
+	peer managerapi.Peer,
+	_ managerapi.FailsafeRequest,
+) (managerapi.FailsafeAnswer, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.asked++

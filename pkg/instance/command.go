@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
 )
 
-// NewCommand returns the command `instance`, which is for containers and hidden from the plugin's help. Its errors may carry
-// an exit code; see [exit.CodeOf].
+// NewCommand returns the command `instance`, which is for containers and hidden from the plugin's help. Its errors may
+// carry an exit code; see [exit.CodeOf].
 func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "instance",
@@ -29,12 +29,19 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 			return fmt.Errorf("%s needs a subcommand: run, install or probe", cmd.CommandPath())
 		},
 	}
-	cmd.AddCommand(newRunCommand(streams), newInstallCommand(), newProbeCommand(), newTransferCommand(streams), newReceiveCommand(streams))
+	cmd.AddCommand(
+		newRunCommand(streams),
+		newInstallCommand(),
+		newProbeCommand(),
+		newTransferCommand(streams),
+		newReceiveCommand(streams),
+	)
 	cmd.AddCommand(newWaitCommand())
 	return cmd
 }
 
-// memoryLimit is the soft limit of the instance manager. With that of its transfers, it fits beside SQL Server in a container of 2 GiB.
+// memoryLimit is the soft limit of the instance manager. With that of its transfers, it fits beside SQL
+// Server in a container of 2 GiB.
 const memoryLimit = 192 << 20
 
 // gcPercent is below Go's 100, because garbage takes memory from SQL Server.
@@ -48,7 +55,8 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 		Use:   "run",
 		Short: "Start, monitor and stop SQL Server, hold its leases, serve its probes",
 		Long: "Start, monitor and stop SQL Server, hold its leases, serve its probes.\n\n" +
-			"The pod's name, namespace, UID, address and node come from POD_NAME, POD_NAMESPACE, POD_UID, POD_IP and NODE_NAME.",
+			"The pod's name, namespace, UID, address and node come from POD_NAME, POD_NAMESPACE, POD_UID, " +
+			"POD_IP and NODE_NAME.",
 		Example: "  kubectl-mssql instance run --config /etc/kubectl-mssql/config/instance.json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -82,13 +90,18 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	f.StringVar(&o.VolumesDir, "volumes-dir", o.VolumesDir, "Directory in which those volumes are mounted")
 	f.StringVar(&o.Program, "sqlservr", o.Program, "Program file of SQL Server")
 	f.StringVar(&o.SAPasswordFile, "sa-password-file", o.SAPasswordFile, "File with the password of the login sa")
-	f.StringVar(&o.OperatorPasswordFile, "operator-password-file", o.OperatorPasswordFile, "File with the password of the login kubectl_mssql")
+	f.StringVar(&o.OperatorPasswordFile, "operator-password-file", o.OperatorPasswordFile,
+		"File with the password of the login kubectl_mssql")
 	f.StringVar(&o.TLSDir, "tls-dir", o.TLSDir, "Directory with tls.crt, tls.key, manager.crt, manager.key and ca.crt")
-	f.StringVar(&o.BackupDir, "backup-dir", o.BackupDir, "Directory with store.json, the credentials of the backup store")
+	f.StringVar(&o.BackupDir, "backup-dir", o.BackupDir,
+		"Directory with store.json, the credentials of the backup store")
 	f.StringVar(&o.ProbeAddress, "probe-address", o.ProbeAddress, "Address of /startup, /live, /ready and /metrics")
-	f.StringVar(&o.ManagerAddress, "manager-address", o.ManagerAddress, "Address for the operator and the other instance managers")
-	f.Int32Var(&o.AdminPort, "admin-port", o.AdminPort, "Port of SQL Server's dedicated administrator connection on loopback; 0 for none")
-	f.StringVar(&o.Kubeconfig, "kubeconfig", o.Kubeconfig, "Kubeconfig for the API server; the pod's ServiceAccount if empty")
+	f.StringVar(&o.ManagerAddress, "manager-address", o.ManagerAddress,
+		"Address for the operator and the other instance managers")
+	f.Int32Var(&o.AdminPort, "admin-port", o.AdminPort,
+		"Port of SQL Server's dedicated administrator connection on loopback; 0 for none")
+	f.StringVar(&o.Kubeconfig, "kubeconfig", o.Kubeconfig,
+		"Kubeconfig for the API server; the pod's ServiceAccount if empty")
 	profiles.AddTo(f)
 	return cmd
 }
@@ -132,8 +145,9 @@ func newWaitCommand() *cobra.Command {
 
 func newTransferCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	return &cobra.Command{
-		Use:    "transfer",
-		Short:  "Move backup files to and from the store for the instance manager, which sends its requests on standard input",
+		Use: "transfer",
+		Short: "Move backup files to and from the store for the instance manager, which sends its requests on " +
+			"standard input",
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

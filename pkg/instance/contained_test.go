@@ -86,9 +86,19 @@ func (n *newServers) reads(i int, login string, password ag.Password) {
 func (n *newServers) webLogin(i int, password ag.Password) (a ag.TaskAnswer) {
 	n.t.Helper()
 	n.until("the login task is done", func() bool {
-		a, _ = handler{n.managers[i]}.Task(n.t.Context(), ag.Task{ID: "login", Kind: ag.TaskLogin, AGUID: n.managers[i].Config.UID, Epoch: n.epoch(), Login: &ag.LoginTask{
-			Name: "web", Password: password, ObjectName: "shop-web", Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
-		}})
+		a, _ = handler{n.managers[i]}.Task(n.t.Context(), ag.Task{
+			ID:    "login",
+			Kind:  ag.TaskLogin,
+			AGUID: n.managers[i].Config.UID,
+			Epoch: n.epoch(),
+			Login: &ag.LoginTask{
+				Name:       "web",
+				Password:   password,
+				ObjectName: "shop-web",
+				Apply:      true,
+				Databases:  []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+			},
+		})
 		return a.State == ag.TaskDone || a.State == ag.TaskFailed
 	})
 	if a.State != ag.TaskDone || len(a.Login.Behind)+len(a.Login.Missing) > 0 {
@@ -102,11 +112,17 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 	synctest.Test(t, func(t *testing.T) {
 		key, _ := age.GenerateX25519Identity()
 		old := startContained(t, storetest.New(), &backup.Policy{
-			Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30,
-			Recipient: key.Recipient().String(),
+			Mode:               backup.ModeManaged,
+			Archive:            lostArchive,
+			Full:               backup.Never,
+			Differential:       backup.Never,
+			LogIntervalSeconds: 3600,
+			RetentionDays:      30,
+			Recipient:          key.Recipient().String(),
 		})
 		old.makeContained()
-		old.run(0, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)", "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'",
+		old.run(0, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)",
+			"CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'",
 			"CREATE LOGIN clerk WITH PASSWORD = N'Clerk;Passw0rd'", "ALTER AUTHORIZATION ON DATABASE::orders TO clerk")
 		old.inside(0, "CREATE LOGIN clerk WITH PASSWORD = N'Other;Passw0rd'")
 		old.waits(0, ag.DatabaseTask{Name: "orders"}, ag.ReasonJoinNeedsConsent, "login clerk cannot be copied")
@@ -114,11 +130,26 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		old.declared(0, "orders")
 		old.waits(0, ag.DatabaseTask{Name: "AG1_msdb", Delete: true}, ag.ReasonNameTaken, "is a system database")
 		sid := old.webLogin(0, webPassword).Login.SID
-		old.inside(0, tsql.WriteJob(ag.Job{Name: "invoices", StartStep: 1, Local: true, Steps: []ag.JobStep{
-			{Name: "send", Subsystem: "TSQL", Command: "SELECT 'in the job'", Database: "orders", OnSuccess: 1, OnFail: 2},
-		}}, "web", nil).Text())
+		old.inside(0, tsql.WriteJob(ag.Job{
+			Name:      "invoices",
+			StartStep: 1,
+			Local:     true,
+			Steps: []ag.JobStep{
+				{
+					Name:      "send",
+					Subsystem: "TSQL",
+					Command:   "SELECT 'in the job'",
+					Database:  "orders",
+					OnSuccess: 1,
+					OnFail:    2,
+				},
+			},
+		}, "web", nil).Text())
 		old.inside(0, tsql.EnableJob("invoices", true))
-		old.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'": "0"})
+		old.expect(map[string]string{
+			jobEnabled: "",
+			"SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'": "0",
+		})
 
 		// The other manager has another password, and sa is closed: only the shared login leads inside.
 		old.inside(0, "ALTER LOGIN sa DISABLE")
@@ -126,7 +157,8 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		old.leads(1)
 		old.reads(1, "web", webPassword)
 		old.reads(1, "clerk", "Clerk;Passw0rd")
-		if job, stranger := old.inside(1, jobEnabled), old.inside(1, "SELECT SUSER_ID(N'stranger')"); job != "1" || stranger != "<nil>" {
+		if job, stranger := old.inside(1, jobEnabled), old.inside(1, "SELECT SUSER_ID(N'stranger')"); job != "1" ||
+			stranger != "<nil>" {
 			t.Errorf("after the failover the job is %q, and a login without a user is %q", job, stranger)
 		}
 		old.until("the database has its owner again", func() bool {
@@ -137,7 +169,10 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		old.inside(1, "ALTER LOGIN clerk WITH DEFAULT_DATABASE = orders")
 		old.webLogin(1, webPassword)
 		for _, name := range []string{"orders", "ag1_master", "ag1_msdb"} {
-			old.works("a backup of "+name, func() error { _, err := m.backups.BackUp(t.Context(), name, chain.Full, true); return err })
+			old.works("a backup of "+name, func() error {
+				_, err := m.backups.BackUp(t.Context(), name, chain.Full, true)
+				return err
+			})
 		}
 		old.until("a restore test takes orders alone", func() bool {
 			found, _ := m.backups.Testable()
@@ -147,7 +182,12 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		saveNow(t, m, old.store)
 
 		n := startContained(t, old.store, nil)
-		r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Archive: lostArchive}, Key: ag.Password(key.String()), EnableJobs: true}, backup.RecoveryJoining)
+		r := n.recover(0, ag.RecoverTask{
+			Step:       ag.RecoverRestore,
+			From:       backup.Recovery{Archive: lostArchive},
+			Key:        ag.Password(key.String()),
+			EnableJobs: true,
+		}, backup.RecoveryJoining)
 		if r.Total != 1 || !n.managers[0].recoverer.AwaitsLogins() {
 			t.Fatalf("%+v", r)
 		}
@@ -161,7 +201,10 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 		n.reads(0, "web", "New;Passw0rd")
 		n.reads(0, "clerk", "Clerk;Passw0rd")
-		n.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1"})
+		n.expect(map[string]string{
+			jobEnabled: "",
+			"SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1",
+		})
 		job := n.inside(0, jobEnabled)
 		home := n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
 		if job != "1" || home != "orders" || strings.Contains(strings.Join(r.Notes, "\n"), "is not restored") {

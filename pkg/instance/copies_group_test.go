@@ -23,7 +23,8 @@ func startLargeDatabase(t *testing.T, replicas int) *storeGroup {
 	t.Helper()
 	g := startStoreGroup(t, replicas)
 	g.declared(0, "small")
-	g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"), "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)",
+	g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"),
+		"ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)",
 		"CREATE TABLE orders.dbo.t (v int)", "INSERT INTO orders.dbo.t VALUES (1)")
 	g.works("a full backup", func() error {
 		_, err := g.managers[0].backups.BackUp(t.Context(), "orders", chain.Full, false)
@@ -50,8 +51,10 @@ func (g *storeGroup) join(stop func() bool) {
 }
 
 func (g *storeGroup) seedings(i int) string {
-	return g.ask(i, "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding AS s JOIN sys.databases AS d ON d.group_database_id = s.ag_db_id"+
-		" WHERE d.name = 'orders' AND s.performed_seeding = 1")
+	return g.ask(i,
+		"SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding AS s JOIN sys.databases AS d ON "+
+			"d.group_database_id = s.ag_db_id"+
+			" WHERE d.name = 'orders' AND s.performed_seeding = 1")
 }
 
 func (g *storeGroup) restoring(i int) bool {
@@ -129,7 +132,8 @@ func TestCopies_OneThatCannotJoinMakesWayForSeeding(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLargeDatabase(t, 2)
 		g.join(func() bool { return g.restoring(1) })
-		g.run(0, "INSERT INTO orders.dbo.t VALUES (2)", "BACKUP LOG orders TO DISK = N'NUL'", tsql.AddDatabase("ag1", "orders"))
+		g.run(0, "INSERT INTO orders.dbo.t VALUES (2)",
+			"BACKUP LOG orders TO DISK = N'NUL'", tsql.AddDatabase("ag1", "orders"))
 		g.until("the copy is gone", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
 		g.run(0, tsql.RetrySeeding("ag1", "ag1-1")...)
 		g.survives(func() []int { return []int{2} })
@@ -145,10 +149,15 @@ func TestCopies_TheFailoverIsNotDelayed(t *testing.T) {
 		g.slow(2, "1000")
 		stop := g.write("orders")
 		g.join(func() bool { return g.restoring(1) && g.restoring(2) })
-		g.until("the next primary knows the database", func() bool { return len(g.managers[1].databases.Record().Databases) == 2 })
+		g.until("the next primary knows the database", func() bool {
+			return len(g.managers[1].databases.Record().Databases) == 2
+		})
 		g.losePrimary()
-		g.until("the new primary has dropped its copy", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
-		if a := g.declare(1, ag.DatabaseTask{Name: "orders"}); a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonDropped) {
+		g.until("the new primary has dropped its copy", func() bool {
+			return len(g.managers[1].Objects.Get().Restores) == 0
+		})
+		if a := g.declare(1, ag.DatabaseTask{Name: "orders"}); a.Error == nil ||
+			!strings.HasPrefix(a.Error.Message, ag.ReasonDropped) {
 			t.Fatalf("got %+v, %v", a, a.Error)
 		}
 		g.slow(1, "0")
@@ -173,13 +182,20 @@ func TestCopies_OtherwiseAPersonMustAgree(t *testing.T) {
 		g.run(1, "CREATE DATABASE orders")
 		g.until("it asks for consent", func() bool {
 			a := g.declare(0, ag.DatabaseTask{Name: "orders"})
-			return strings.HasPrefix(a.Error.Message, ag.ReasonJoinNeedsConsent) && strings.Contains(a.Error.Message, "ag1-1 already has a database orders")
+			return strings.HasPrefix(a.Error.Message, ag.ReasonJoinNeedsConsent) &&
+				strings.Contains(a.Error.Message, "ag1-1 already has a database orders")
 		})
 		if g.ask(1, "SELECT state FROM sys.databases WHERE name = 'orders'") != "0" {
 			t.Error("the secondary's own database was touched")
 		}
-		for name, policy := range map[string]*backup.Policy{"none": nil, "external": {Mode: backup.ModeExternal}, "excluded": {Mode: backup.ModeManaged, Excluded: []string{"orders"}}} {
-			if storeseed.New(g.managers[0].Server, storeseed.Deps{Policy: func() *backup.Policy { return policy }}).Usable(t.Context(), "orders") {
+		for name, policy := range map[string]*backup.Policy{
+			"none":     nil,
+			"external": {Mode: backup.ModeExternal},
+			"excluded": {Mode: backup.ModeManaged, Excluded: []string{"orders"}},
+		} {
+			if storeseed.New(g.managers[0].Server, storeseed.Deps{
+				Policy: func() *backup.Policy { return policy },
+			}).Usable(t.Context(), "orders") {
 				t.Errorf("%s: the store is used", name)
 			}
 		}
@@ -196,7 +212,8 @@ func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 			}
 		})
 		g.declared(0, "small")
-		g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"), "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", tsql.BackupToNull("orders"))
+		g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"),
+			"ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", tsql.BackupToNull("orders"))
 		g.works("the reason", func() error {
 			a := g.declare(0, ag.DatabaseTask{Name: "orders"})
 			if a.State == ag.TaskDone {
@@ -207,7 +224,9 @@ func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 			}
 			return a.Error
 		})
-		if i := slices.IndexFunc(g.store.Keys(), func(key string) bool { return strings.Contains(key, "/catalog/") }); i >= 0 {
+		if i := slices.IndexFunc(g.store.Keys(), func(key string) bool {
+			return strings.Contains(key, "/catalog/")
+		}); i >= 0 {
 			t.Errorf("the store has %s", g.store.Keys()[i])
 		}
 	})

@@ -29,11 +29,14 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
 		const password = " WITH PASSWORD = N'Some;Passw0rd'"
-		g.run(0, "CREATE DATABASE [alt]", "CREATE LOGIN [ann]"+password, "CREATE LOGIN [bob]"+password, "CREATE LOGIN [eve]"+password,
+		g.run(0, "CREATE DATABASE [alt]", "CREATE LOGIN [ann]"+password, "CREATE LOGIN [bob]"+password,
+			"CREATE LOGIN [eve]"+password,
 			"USE alt; CREATE USER [ann]; CREATE USER [bob]; CREATE USER [eve]; CREATE USER [signer] WITHOUT LOGIN",
 			"DROP LOGIN [ann]", "DROP LOGIN [bob]", "CREATE LOGIN [bob]"+password)
 		a := g.declare(0, ag.DatabaseTask{Name: "alt"})
-		if a.State != ag.TaskDone || len(a.Differences) != 2 || !strings.HasPrefix(a.Differences[0], "user ann has no login") ||
+		if a.State != ag.TaskDone ||
+			len(a.Differences) != 2 ||
+			!strings.HasPrefix(a.Differences[0], "user ann has no login") ||
 			!strings.HasPrefix(a.Differences[1], "user bob has another SID than login bob") {
 			t.Fatalf("got %+v", a)
 		}
@@ -56,9 +59,13 @@ func TestDatabases_NoSpellingReachesASystemDatabase(t *testing.T) {
 		}
 		defer c.Close()
 		for batch, rows := range map[string]int{
-			"SELECT name FROM sys.databases WHERE database_id = DB_ID(N'ｍsdb')": 1, tsql.SpelledName("ｍsdb"): 0, tsql.DatabaseFacts("ｍsdb"): 0,
+			"SELECT name FROM sys.databases WHERE database_id = DB_ID(N'ｍsdb')": 1,
+			tsql.SpelledName("ｍsdb"):   0,
+			tsql.DatabaseFacts("ｍsdb"): 0,
 		} {
-			if results, err := c.Query(t.Context(), batch); err != nil || len(results) != 1 || len(results[0].Rows) != rows {
+			if results, err := c.Query(t.Context(), batch); err != nil ||
+				len(results) != 1 ||
+				len(results[0].Rows) != rows {
 				t.Errorf("%s\ngives %v, %v; want %d rows", batch, results, err, rows)
 			}
 		}

@@ -22,11 +22,16 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 		scratch := filepath.Join(t.TempDir(), "tmp")
 		g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Options.Ephemeral = []string{scratch} })
 		m := g.managers[0]
-		for database, dir := range map[string]string{"lost": scratch, "below": scratch + "/below", "kept": scratch + "2"} {
+		for database, dir := range map[string]string{
+			"lost":  scratch,
+			"below": scratch + "/below",
+			"kept":  scratch + "2",
+		} {
 			if err := os.MkdirAll(dir, 0o700); err != nil {
 				t.Fatal(err)
 			}
-			g.run(0, "CREATE DATABASE "+tsql.Ident(database), "BACKUP DATABASE "+tsql.Ident(database)+" TO DISK = "+tsql.Literal(dir+"/full.bak"))
+			g.run(0, "CREATE DATABASE "+tsql.Ident(database),
+				"BACKUP DATABASE "+tsql.Ident(database)+" TO DISK = "+tsql.Literal(dir+"/full.bak"))
 		}
 		session := m.NewSession()
 		defer session.Close()

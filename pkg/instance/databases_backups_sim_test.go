@@ -58,9 +58,11 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 		g.run(1, "BACKUP DATABASE [created] TO DISK = "+file("created.bak")+" WITH COPY_ONLY")
 		expect("after a backup on each server", "created", "local")
 
-		g.run(0, "DROP DATABASE [local]", "CREATE DATABASE [local]", tsql.CheckDatabase("created", true), tsql.CheckProgress())
+		g.run(0, "DROP DATABASE [local]", "CREATE DATABASE [local]", tsql.CheckDatabase("created", true),
+			tsql.CheckProgress())
 		expect("after another database took the name", "created")
-		if checked := g.managers[0].status().Backups.Checked; len(checked) != 1 || time.Since(checked["created"]).Abs() > time.Hour {
+		if checked := g.managers[0].status().Backups.Checked; len(checked) != 1 ||
+			time.Since(checked["created"]).Abs() > time.Hour {
 			t.Errorf("after one DBCC CHECKDB: %v", checked)
 		}
 	})

@@ -42,7 +42,8 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 				"ag1-0 has a database crm", "--to ag1-0", "database add", "DROP DATABASE [crm]", "MODIFY NAME")
 		}
 		g.failover(1, 0)
-		g.works("adding it on its own replica", func() error { // whose manager learns a moment later that it is the primary
+		// whose manager learns a moment later that it is the primary
+		g.works("adding it on its own replica", func() error {
 			if a := g.declare(0, ag.DatabaseTask{Name: "CRM"}); a.Error != nil {
 				return a.Error
 			}
@@ -64,7 +65,9 @@ func TestDatabases_OneIsCreatedWhenEveryReplicaHasAnswered(t *testing.T) {
 		g.synchronized(0)
 		g.cluster.Nodes[2].Kill()
 		a := g.declare(0, ag.DatabaseTask{Name: "orders"})
-		if a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") || !strings.Contains(a.Error.Message, "database add") {
+		if a.Error == nil ||
+			!strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") ||
+			!strings.Contains(a.Error.Message, "database add") {
 			t.Fatalf("got %+v", a)
 		}
 		a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true})
@@ -109,11 +112,16 @@ func TestDatabases_AnotherCollationIsTold(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
-		if a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_BIN2"}); a.State != ag.TaskDone || a.Differences != nil {
+		if a := g.declare(0, ag.DatabaseTask{
+			Name:      "app",
+			Collation: "Latin1_General_100_BIN2",
+		}); a.State != ag.TaskDone || a.Differences != nil {
 			t.Fatalf("created with its collation: %+v", a)
 		}
 		a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_CI_AS"})
-		if a.State != ag.TaskDone || len(a.Differences) != 1 || a.Differences[0] != "the collation is Latin1_General_100_BIN2, not Latin1_General_100_CI_AS" {
+		if a.State != ag.TaskDone ||
+			len(a.Differences) != 1 ||
+			a.Differences[0] != "the collation is Latin1_General_100_BIN2, not Latin1_General_100_CI_AS" {
 			t.Errorf("got %+v", a)
 		}
 	})

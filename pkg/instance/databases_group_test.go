@@ -56,7 +56,11 @@ func (p managerPeers) Databases(ctx context.Context, peer managerapi.Peer) (ag.D
 	return handler{m}.Databases(ctx), nil
 }
 
-func (p managerPeers) Database(ctx context.Context, peer managerapi.Peer, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+func (p managerPeers) Database(
+	ctx context.Context,
+	peer managerapi.Peer,
+	r managerapi.DatabaseRequest,
+) (ag.PeerDatabase, error) {
 	m, err := p.manager(peer.Name)
 	if err != nil {
 		return ag.PeerDatabase{}, err
@@ -79,8 +83,8 @@ func startServers(t *testing.T, count int) *simserver.Cluster {
 	})
 }
 
-// startDatabaseGroup starts a group; without leases it has CLUSTER_TYPE = NONE. Only prepare may change the options or the
-// configuration of a manager, because its loops read them without a lock.
+// startDatabaseGroup starts a group; without leases it has CLUSTER_TYPE = NONE. Only prepare may change the options or
+// the configuration of a manager, because its loops read them without a lock.
 func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func(*bench)) *databaseGroup {
 	t.Helper()
 	if testing.Short() {
@@ -118,7 +122,8 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 	t.Cleanup(func() {
 		cancel()
 		rounds.Wait()
-		for _, m := range g.managers { // what they have learned is written in the background, into directories that go next
+		// what they have learned is written in the background, into directories that go next
+		for _, m := range g.managers {
 			_ = m.guard.Flush()
 		}
 	})
@@ -165,7 +170,13 @@ func (g *databaseGroup) manage(i int) *manager {
 
 // record of the Lease that makes a manager the holder.
 func (g *databaseGroup) record(m *manager, epoch int64) ag.Authority {
-	a := ag.Authority{AGUID: m.Config.UID, Holder: m.Run, Epoch: epoch, LastPrimary: m.Identity.Pod, Rule: ag.CommitRule{Number: epoch * 1000}}
+	a := ag.Authority{
+		AGUID:       m.Config.UID,
+		Holder:      m.Run,
+		Epoch:       epoch,
+		LastPrimary: m.Identity.Pod,
+		Rule:        ag.CommitRule{Number: epoch * 1000},
+	}
 	for _, r := range m.Config.Replicas {
 		a.Rule.Set = append(a.Rule.Set, ag.Member{Replica: r.Name})
 	}
@@ -227,7 +238,10 @@ func (g *databaseGroup) works(what string, try func() error) {
 	g.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 90*time.Second)
 	defer cancel()
-	if err := simserver.Poll(ctx, what+" works", func(context.Context) (bool, error) { err := try(); return err == nil, err }); err != nil {
+	if err := simserver.Poll(ctx, what+" works", func(context.Context) (bool, error) {
+		err := try()
+		return err == nil, err
+	}); err != nil {
 		g.t.Fatal(err)
 	}
 }
@@ -240,7 +254,13 @@ func (g *databaseGroup) declare(i int, d ag.DatabaseTask) ag.TaskAnswer {
 	g.t.Helper()
 	d.Group = g.managers[i].Config.Group
 	g.asked++
-	t := ag.Task{ID: "database " + d.Name + "/" + strconv.Itoa(g.asked), Kind: ag.TaskDatabase, AGUID: g.managers[i].Config.UID, Epoch: g.epoch(), Database: &d}
+	t := ag.Task{
+		ID:       "database " + d.Name + "/" + strconv.Itoa(g.asked),
+		Kind:     ag.TaskDatabase,
+		AGUID:    g.managers[i].Config.UID,
+		Epoch:    g.epoch(),
+		Database: &d,
+	}
 	var a ag.TaskAnswer
 	g.until("the task for "+d.Name+" ends", func() bool {
 		var err error
@@ -267,7 +287,10 @@ func (g *databaseGroup) synchronized(primary int) {
 	databases := g.ask(primary, "SELECT COUNT(*) FROM sys.availability_databases_cluster")
 	g.until("all are synchronized", func() bool {
 		n, err := strconv.Atoi(databases)
-		return err == nil && g.ask(primary, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") == strconv.Itoa(n*len(g.managers))
+		return err == nil &&
+			g.ask(primary,
+				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") ==
+				strconv.Itoa(n*len(g.managers))
 	})
 }
 
@@ -283,26 +306,36 @@ func (g *databaseGroup) failover(from, to int) {
 	if g.managers[0].Config.External {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 		g.api.put(g.promotion(to))
-		g.run(to, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FAILOVER")
+		g.run(to,
+			"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
+				"ALTER AVAILABILITY GROUP [ag1] FAILOVER")
 	} else {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)")
 		g.run(to, "ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 	}
 	g.until("the new primary", func() bool {
-		return g.ask(to, "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1") == "PRIMARY"
+		return g.ask(to,
+			"SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1") == "PRIMARY"
 	})
 	if g.managers[0].Config.External {
-		g.until("the old one follows", func() bool { return g.try(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") == nil })
+		g.until("the old one follows", func() bool {
+			return g.try(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") == nil
+		})
 		return
 	}
 	g.works("resuming the copies that FORCE has suspended", func() error {
-		results, err := g.query(to, "SELECT r.replica_server_name, d.name FROM sys.dm_hadr_database_replica_states AS s JOIN sys.availability_replicas AS r ON r.replica_id = s.replica_id"+
-			" JOIN sys.databases AS d ON d.group_database_id = s.group_database_id WHERE s.is_local = 0 AND s.synchronization_state <> 2")
+		results, err := g.query(to,
+			"SELECT r.replica_server_name, d.name FROM sys.dm_hadr_database_replica_states AS s JOIN "+
+				"sys.availability_replicas AS r ON r.replica_id = s.replica_id"+
+				" JOIN sys.databases AS d ON d.group_database_id = s.group_database_id WHERE s.is_local = 0 AND "+
+				"s.synchronization_state <> 2")
 		if err != nil || len(results[0].Rows) == 0 {
 			return err
 		}
 		row := results[0].Row(0)
-		i := slices.IndexFunc(g.cluster.Nodes, func(n *simserver.Node) bool { return strings.EqualFold(n.Name, row.Text("replica_server_name")) })
+		i := slices.IndexFunc(g.cluster.Nodes, func(n *simserver.Node) bool {
+			return strings.EqualFold(n.Name, row.Text("replica_server_name"))
+		})
 		return errors.Join(g.try(i, tsql.ResumeHeldDatabase(row.Text("name"))), errors.New("a copy was suspended"))
 	})
 }
@@ -310,7 +343,9 @@ func (g *databaseGroup) failover(from, to int) {
 // promotion is the record that the controller writes before it promotes a replica.
 func (g *databaseGroup) promotion(to int) ag.Authority {
 	g.t.Helper()
-	results, err := g.query(to, "SELECT DB_NAME(database_id) AS name, CONVERT(nvarchar(40), last_hardened_lsn) AS lsn FROM sys.dm_hadr_database_replica_states WHERE is_local = 1")
+	results, err := g.query(to,
+		"SELECT DB_NAME(database_id) AS name, CONVERT(nvarchar(40), last_hardened_lsn) AS lsn FROM "+
+			"sys.dm_hadr_database_replica_states WHERE is_local = 1")
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -319,7 +354,9 @@ func (g *databaseGroup) promotion(to int) ag.Authority {
 	for _, row := range results[0].All() {
 		start.Positions += ag.Position(row.Text("name"), row.Text("lsn"))
 	}
-	a.Notes = &ag.Notes{Succession: ag.Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Starts: []ag.TermStart{start}}}
+	a.Notes = &ag.Notes{
+		Succession: ag.Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Starts: []ag.TermStart{start}},
+	}
 	return a
 }
 

@@ -30,14 +30,19 @@ func TestDatabases_TheOwnersCodeWorksAfterEveryFailover(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				g := startDatabaseGroup(t, 3, leases)
 				for i := range g.managers {
-					g.run(i, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10",
+					g.run(i,
+						"CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10",
 						"CREATE LOGIN [web] WITH PASSWORD = N'Web;Passw0rd', SID = 0x1102030405060708090A0B0C0D0E0F10")
 				}
 				g.declared(0, "shop", "stock")
-				g.run(0, "ALTER AUTHORIZATION ON DATABASE::shop TO [ann]", "ALTER AUTHORIZATION ON DATABASE::stock TO [ann]",
-					"ALTER DATABASE shop SET TRUSTWORTHY ON", "ALTER DATABASE shop SET DB_CHAINING ON", "ALTER DATABASE stock SET DB_CHAINING ON",
-					"USE stock; CREATE TABLE t (v int); CREATE USER [web]", "USE shop; CREATE USER [web]; GRANT EXECUTE TO [web]",
-					"USE shop; EXEC (N'CREATE PROCEDURE owned WITH EXECUTE AS OWNER AS SELECT COUNT(*) FROM stock.dbo.t')",
+				g.run(0, "ALTER AUTHORIZATION ON DATABASE::shop TO [ann]",
+					"ALTER AUTHORIZATION ON DATABASE::stock TO [ann]",
+					"ALTER DATABASE shop SET TRUSTWORTHY ON",
+					"ALTER DATABASE shop SET DB_CHAINING ON", "ALTER DATABASE stock SET DB_CHAINING ON",
+					"USE stock; CREATE TABLE t (v int); CREATE USER [web]",
+					"USE shop; CREATE USER [web]; GRANT EXECUTE TO [web]",
+					"USE shop; EXEC (N'CREATE PROCEDURE owned WITH EXECUTE AS OWNER AS SELECT COUNT(*) "+
+						"FROM stock.dbo.t')",
 					"USE shop; EXEC (N'CREATE PROCEDURE chained AS SELECT COUNT(*) FROM stock.dbo.t')")
 				const code = "USE shop; EXEC owned; EXEC chained"
 				if err := g.application(0, "web", "Web;Passw0rd", code); err != nil {
@@ -63,7 +68,8 @@ func TestDatabases_ALiveOneJoinsWithoutAFailedRead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
-		g.run(0, "CREATE DATABASE [live]", "ALTER DATABASE [live] MODIFY FILE (NAME = live, SIZE = 500MB)", "USE live; CREATE TABLE t (v int); INSERT INTO t VALUES (1)")
+		g.run(0, "CREATE DATABASE [live]", "ALTER DATABASE [live] MODIFY FILE (NAME = live, SIZE = 500MB)",
+			"USE live; CREATE TABLE t (v int); INSERT INTO t VALUES (1)")
 		g.declared(0, "first")
 		required := func() string {
 			return g.ask(0, "SELECT required_synchronized_secondaries_to_commit FROM sys.availability_groups")
@@ -106,7 +112,8 @@ func TestDatabases_JoinWhileSAIsDisabledAndRenamed(t *testing.T) {
 		g.declared(1, "billing")
 		g.synchronized(1)
 		for i := range g.managers {
-			if n := g.ask(i, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4 AND owner_sid = 0x01"); n != "2" {
+			if n := g.ask(i,
+				"SELECT COUNT(*) FROM sys.databases WHERE database_id > 4 AND owner_sid = 0x01"); n != "2" {
 				t.Errorf("on ag1-%d %s databases belong to it", i, n)
 			}
 		}
@@ -131,13 +138,21 @@ func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 				folder := t.TempDir()
 				backup := func(name string) string { return "DISK = N'" + folder + "/" + name + ".bak'" }
 				for _, name := range []string{"orders", "another"} { // two histories of one content
-					g.run(0, "CREATE DATABASE ["+name+"]", "USE ["+name+"]; CREATE TABLE t (v int); INSERT INTO t VALUES (1)", "BACKUP DATABASE ["+name+"] TO "+backup(name))
+					g.run(0, "CREATE DATABASE ["+name+"]",
+						"USE ["+name+"]; CREATE TABLE t (v int); INSERT INTO t VALUES (1)",
+						"BACKUP DATABASE ["+name+"] TO "+backup(name))
 				}
 				g.run(0, "DROP DATABASE [another]")
 				g.declared(0, "orders")
 				stop := g.keepDeclared("orders")
 				defer stop()
-				p := person{g: g, r: rand.New(rand.NewPCG(seed, 5)), backup: backup, grouped: true, exists: true} //nolint:gosec // a schedule
+				p := person{
+					g:       g,
+					r:       rand.New(rand.NewPCG(seed, 5)),
+					backup:  backup,
+					grouped: true,
+					exists:  true,
+				} //nolint:gosec // a schedule
 				for range 60 {
 					p.act()
 				}
@@ -145,7 +160,8 @@ func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 				if !p.exists {
 					p.restore()
 				}
-				if a := g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone && !p.grouped {
+				if a := g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone &&
+					!p.grouped {
 					t.Errorf("the person asks for it in the end: %+v", a)
 				}
 				g.synchronized(0)
@@ -163,7 +179,13 @@ func (g *databaseGroup) keepDeclared(name string) (stop func()) {
 	var asking sync.WaitGroup
 	asking.Go(func() {
 		for n := 0; local.Sleep(ctx, 10*time.Millisecond); n++ {
-			t := ag.Task{ID: "kept " + strconv.Itoa(n/20), Kind: ag.TaskDatabase, AGUID: g.managers[0].Config.UID, Epoch: g.epoch(), Database: &ag.DatabaseTask{Group: "ag1", Name: name, Seen: true}}
+			t := ag.Task{
+				ID:       "kept " + strconv.Itoa(n/20),
+				Kind:     ag.TaskDatabase,
+				AGUID:    g.managers[0].Config.UID,
+				Epoch:    g.epoch(),
+				Database: &ag.DatabaseTask{Group: "ag1", Name: name, Seen: true},
+			}
 			if _, err := (handler{g.managers[0]}).Task(ctx, t); err != nil {
 				g.t.Errorf("ask for %s: %v", name, err)
 			}
@@ -187,7 +209,9 @@ func (p *person) act() {
 	switch {
 	case p.grouped:
 		p.g.run(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]")
-		p.g.works("dropping what is left on the secondary", func() error { return p.g.try(1, "IF DB_ID(N'orders') IS NOT NULL DROP DATABASE [orders]") })
+		p.g.works("dropping what is left on the secondary", func() error {
+			return p.g.try(1, "IF DB_ID(N'orders') IS NOT NULL DROP DATABASE [orders]")
+		})
 		p.grouped = false
 	case !p.exists, p.r.IntN(3) > 0:
 		p.restore()
@@ -207,7 +231,8 @@ func (p *person) act() {
 		return
 	}
 	var results []mssql.Result
-	p.g.works("reading the database", func() (err error) { // after the person's own ADD it is closed until it has a copy
+	// after the person's own ADD it is closed until it has a copy
+	p.g.works("reading the database", func() (err error) {
 		results, err = p.g.query(0, "SELECT v FROM orders.dbo.t")
 		return err
 	})
@@ -224,8 +249,8 @@ func (p *person) restore() {
 	p.restored++
 }
 
-// free does what needs the database for itself. Other sessions may look at it for a moment (3101, 3702); that it is in the
-// group (3104) is the operator's fault.
+// free does what needs the database for itself. Other sessions may look at it for a moment (3101, 3702); that it is in
+// the group (3104) is the operator's fault.
 func (p *person) free(batch string) {
 	p.g.t.Helper()
 	p.g.works(batch, func() error {
@@ -299,7 +324,9 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		rounds.Go(func() { m.databases.SurveyRounds(t.Context()) })
 		t.Cleanup(rounds.Wait)
 		read := func(context.Context) (bool, error) { return !m.status().StatesUnread, nil }
-		if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 30*time.Second, true, read); err != nil {
+		if err := wait.PollUntilContextTimeout(
+			t.Context(), 50*time.Millisecond, 30*time.Second, true, read,
+		); err != nil {
 			t.Fatal(err)
 		}
 		got, count := m.status().NotOnline, (&bench{t: t, m: m}).gauge("mssql_databases_unusable")

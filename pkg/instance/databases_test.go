@@ -60,9 +60,13 @@ func (s *databaseServer) answer(batch string) (results []mssql.Result, known boo
 		if s.restored {
 			rows = append(rows, []any{"orders_2025", "F1", false, s.owner, false, false})
 		}
-		return []mssql.Result{mssqltest.Table([]string{"name", "family", "grouped", "owner_sid", "trustworthy", "chaining"}, rows...)}, true
+		return []mssql.Result{
+			mssqltest.Table([]string{"name", "family", "grouped", "owner_sid", "trustworthy", "chaining"}, rows...),
+		}, true
 	case batch == tsql.UnsavedLogs():
-		return []mssql.Result{mssqltest.Table([]string{"name", "unsaved"}, []any{"orders", int64(1) << 40}, []any{"crm", int64(0)})}, true
+		return []mssql.Result{
+			mssqltest.Table([]string{"name", "unsaved"}, []any{"orders", int64(1) << 40}, []any{"crm", int64(0)}),
+		}, true
 	case batch == tsql.LoginName([]byte{0xaa}):
 		return []mssql.Result{mssqltest.Table([]string{"login"}, []any{"ann"})}, true
 	case batch == tsql.LoginName([]byte{0xbb}):
@@ -95,7 +99,13 @@ func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario
 	inDatabaseRounds(t, s, (*databases.Maintainer).RecordRounds, prepare, scenario)
 }
 
-func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*databases.Maintainer, context.Context), prepare func(*bench), scenario func(b *bench)) {
+func inDatabaseRounds(
+	t *testing.T,
+	s *databaseServer,
+	rounds func(*databases.Maintainer, context.Context),
+	prepare func(*bench),
+	scenario func(b *bench),
+) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
 		usual := b.m.Dial
@@ -133,14 +143,22 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
 	inDatabases(t, s, func(b *bench) {
-		err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4,
-			DatabaseSettings: ag.DatabaseSettings{Owner: "aa", Trustworthy: true}})
+		err := b.enterDatabase(ag.RecordedDatabase{
+			Name:             "orders",
+			Family:           "F1",
+			Joined:           true,
+			Epoch:            4,
+			DatabaseSettings: ag.DatabaseSettings{Owner: "aa", Trustworthy: true},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}, func(b *bench) {
 		b.run(time.Minute)
-		if want := []string{tsql.OwnDatabase("orders", "ann"), tsql.SetTrustworthy("orders", true)}; !slices.Equal(s.did(), want) {
+		if want := []string{
+			tsql.OwnDatabase("orders", "ann"),
+			tsql.SetTrustworthy("orders", true),
+		}; !slices.Equal(s.did(), want) {
 			b.t.Errorf("did %q", s.did())
 		}
 		r := b.m.databases.Record()
@@ -171,7 +189,13 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
 	inDatabases(t, s, func(b *bench) {
-		err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4, DatabaseSettings: ag.DatabaseSettings{Owner: "bb"}})
+		err := b.enterDatabase(ag.RecordedDatabase{
+			Name:             "orders",
+			Family:           "F1",
+			Joined:           true,
+			Epoch:            4,
+			DatabaseSettings: ag.DatabaseSettings{Owner: "bb"},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -197,7 +221,13 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 	s := &databaseServer{grouped: true, owner: []byte{1}}
 	inDatabases(t, s, func(b *bench) {
 		was := ag.DatabaseSettings{Owner: "bb", Trustworthy: true, Chaining: true}
-		if err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4, DatabaseSettings: was}); err != nil {
+		if err := b.enterDatabase(ag.RecordedDatabase{
+			Name:             "orders",
+			Family:           "F1",
+			Joined:           true,
+			Epoch:            4,
+			DatabaseSettings: was,
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}, func(b *bench) {
@@ -224,9 +254,14 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 	s := &databaseServer{restored: true}
 	inDatabases(t, s, func(b *bench) {
 		asSecondary(b)
-		b.peers.databases = ag.DatabaseRecord{AGUID: b.m.Config.UID, Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{
-			{Name: "orders", Family: "F1", Joined: true, Deleted: true}, {Name: "crm", Family: "F2", Joined: true},
-		}}
+		b.peers.databases = ag.DatabaseRecord{
+			AGUID:    b.m.Config.UID,
+			Epoch:    5,
+			Complete: true,
+			Databases: []ag.RecordedDatabase{
+				{Name: "orders", Family: "F1", Joined: true, Deleted: true}, {Name: "crm", Family: "F2", Joined: true},
+			},
+		}
 	}, func(b *bench) {
 		b.run(time.Minute)
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); !f.Joined || !f.Complete {
@@ -248,14 +283,18 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	s := &databaseServer{}
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
-		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
+			objectsync.Wish{}, f,
+		) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
 		b.peers.mu.Lock()
 		b.peers.databasesErr = &managerapi.StatusError{Status: 404} // release 0.1.0
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
-		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
+			objectsync.Wish{}, f,
+		) != objectsync.StepCreate {
 			b.t.Errorf("all have answered: %+v", f)
 		}
 	})

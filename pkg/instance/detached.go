@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// watchVolume tells the supervisor when the volume of a moving instance is gone. Its server cannot commit any more, but it would
-// continue to serve stale reads and to run jobs.
+// watchVolume tells the supervisor when the volume of a moving instance is gone. Its server cannot commit any more, but
+// it would continue to serve stale reads and to run jobs.
 func (m *manager) watchVolume(ctx context.Context) {
 	for pause := time.Duration(0); local.Sleep(ctx, pause); {
 		pause = time.Minute
@@ -21,7 +21,8 @@ func (m *manager) watchVolume(ctx context.Context) {
 		}
 		pause = 5 * time.Second
 		if err := volume.Detached(m.Options); err != nil {
-			m.volumeGone <- exit.Errorf(exit.Volume, "sqlservr was killed: the data volume cannot be written, and may be detached from this node: %v", err)
+			m.volumeGone <- exit.Errorf(exit.Volume,
+				"sqlservr was killed: the data volume cannot be written, and may be detached from this node: %v", err)
 			return
 		}
 	}

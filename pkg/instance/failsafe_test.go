@@ -65,36 +65,90 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		want   bool
 		reason string
 	}{
-		{name: "a secondary of the asker", change: func(*bench, *local.State, *managerapi.FailsafeRequest) {}, want: true, reason: ""},
-		{name: "a secondary that lost its primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" }, want: true, reason: ""},
-		{name: "a secondary of another primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
-			l.Primary = "AG1-2"
-		}, want: false, reason: "follows AG1-2"},
-		{name: "a resolving replica, whatever it says of a primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
-			l.Role = ag.RoleResolving
-			l.Primary = "AG1-0"
-		}, want: true, reason: ""},
-		{name: "a PRIMARY itself", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary }, want: false, reason: "PRIMARY itself"},
-		{name: "another resource", change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, want: false, reason: "another resource"},
-		{name: "another group", change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" }, want: false, reason: "another group"},
-		{name: "an epoch below the seal", change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
-			_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"})
-			if err != nil {
-				b.t.Fatal(err)
-			}
-		}, want: false, reason: "sealed below epoch 9"},
-		{name: "an epoch below what was heard", change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
-			if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{AGUID: b.m.Config.UID, Epoch: 8}); err != nil {
-				b.t.Fatal(err)
-			}
-		}, want: false, reason: "epoch 8 was seen already"},
+		{
+			name:   "a secondary of the asker",
+			change: func(*bench, *local.State, *managerapi.FailsafeRequest) {},
+			want:   true,
+			reason: "",
+		},
+		{
+			name:   "a secondary that lost its primary",
+			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" },
+			want:   true,
+			reason: "",
+		},
+		{
+			name: "a secondary of another primary",
+			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+				l.Primary = "AG1-2"
+			},
+			want:   false,
+			reason: "follows AG1-2",
+		},
+		{
+			name: "a resolving replica, whatever it says of a primary",
+			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+				l.Role = ag.RoleResolving
+				l.Primary = "AG1-0"
+			},
+			want:   true,
+			reason: "",
+		},
+		{
+			name:   "a PRIMARY itself",
+			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary },
+			want:   false,
+			reason: "PRIMARY itself",
+		},
+		{
+			name:   "another resource",
+			change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" },
+			want:   false,
+			reason: "another resource",
+		},
+		{
+			name:   "another group",
+			change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" },
+			want:   false,
+			reason: "another group",
+		},
+		{
+			name: "an epoch below the seal",
+			change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+				_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{
+					AGUID:   b.m.Config.UID,
+					Epoch:   9,
+					Version: "100",
+				})
+				if err != nil {
+					b.t.Fatal(err)
+				}
+			},
+			want:   false,
+			reason: "sealed below epoch 9",
+		},
+		{
+			name: "an epoch below what was heard",
+			change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+				if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{
+					AGUID: b.m.Config.UID,
+					Epoch: 8,
+				}); err != nil {
+					b.t.Fatal(err)
+				}
+			},
+			want:   false,
+			reason: "epoch 8 was seen already",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			b := newBench(t, t.TempDir())
 			reading := local.State{
-				Role: ag.RoleSecondary, GroupID: "GROUP-1", Primary: "AG1-1",
+				Role:    ag.RoleSecondary,
+				GroupID: "GROUP-1",
+				Primary: "AG1-1",
 			}
 			r := managerapi.FailsafeRequest{AGUID: b.m.Config.UID, GroupID: "group-1", Epoch: 5, Holder: asker}
 			tt.change(b, &reading, &r)

@@ -134,9 +134,14 @@ var encryptCard = []string{
 func (s *featureStory) declareMasterKey() {
 	storePassword := func() {
 		for _, replica := range []int{s.primary, 1 - s.primary} {
-			s.finish(replica, ag.Task{Kind: ag.TaskMasterKey, MasterKey: &ag.MasterKeyTask{
-				Database: s.database, Password: anotherPassword, Copy: replica != s.primary,
-			}})
+			s.finish(replica, ag.Task{
+				Kind: ag.TaskMasterKey,
+				MasterKey: &ag.MasterKeyTask{
+					Database: s.database,
+					Password: anotherPassword,
+					Copy:     replica != s.primary,
+				},
+			})
 		}
 	}
 

@@ -68,10 +68,17 @@ func (s *featureStory) applyWindowsLogin(isNew bool) {
 		databases = append(databases, ag.LoginDatabase{Name: name, Roles: []string{"db_datareader"}})
 	}
 
-	answer := s.finish(s.primary, ag.Task{Kind: ag.TaskWindowsLogin, Login: &ag.LoginTask{
-		Name: windowsAccount, SID: windowsSID, ObjectName: "reporting", Unused: isNew, Apply: isNew,
-		Databases: databases,
-	}})
+	answer := s.finish(s.primary, ag.Task{
+		Kind: ag.TaskWindowsLogin,
+		Login: &ag.LoginTask{
+			Name:       windowsAccount,
+			SID:        windowsSID,
+			ObjectName: "reporting",
+			Unused:     isNew,
+			Apply:      isNew,
+			Databases:  databases,
+		},
+	})
 
 	if result := answer.Login; result.LookedUp || len(result.Missing)+len(result.Differences) > 0 {
 		s.t.Errorf("the login is not as declared: %+v", result)
@@ -82,7 +89,8 @@ func (s *featureStory) applyWindowsLogin(isNew bool) {
 func (s *featureStory) checkWindowsLogin() {
 	for _, node := range s.cluster.Nodes {
 		connector, err := driver.NewConnector(node.DSN(url.Values{
-			"database": {s.database}, "authenticator": {fakeAuthenticator},
+			"database":      {s.database},
+			"authenticator": {fakeAuthenticator},
 		}))
 		s.must(err)
 		connector.Dialer = node.Network()

@@ -30,8 +30,10 @@ func (s *featureStory) startStandby() {
 	s.standby = &featureStandby{
 		featureGroup: startFeatureGroup(s.t, s.store, 2, s.wantsContained),
 		task: ag.RecoverTask{
-			Step: ag.RecoverRestore, From: backup.Recovery{Archive: s.backups.Archive, Follow: true},
-			Key: ag.Password(s.recoveryKey.String()), Store: &backup.Credentials{},
+			Step:  ag.RecoverRestore,
+			From:  backup.Recovery{Archive: s.backups.Archive, Follow: true},
+			Key:   ag.Password(s.recoveryKey.String()),
+			Store: &backup.Credentials{},
 		},
 	}
 
@@ -83,8 +85,10 @@ func (s *featureStory) cutOver() {
 
 	if report.Certificates > 0 {
 		s.recover(1, ag.RecoverTask{
-			Step: ag.RecoverCertificates, From: backup.Recovery{Archive: report.Archive},
-			Key: s.standby.task.Key, Set: report.Standby.Set,
+			Step: ag.RecoverCertificates,
+			From: backup.Recovery{Archive: report.Archive},
+			Key:  s.standby.task.Key,
+			Set:  report.Standby.Set,
 		}, backup.RecoveryDone)
 	}
 
@@ -174,7 +178,9 @@ func (old *oldServer) createCertificate() {
 		"USE "+importedName)
 
 	old.certificate = &ag.CertificateTask{
-		Certificate: old.read("cer"), PrivateKey: old.read("pvk"), Password: certificatePassword,
+		Certificate: old.read("cer"),
+		PrivateKey:  old.read("pvk"),
+		Password:    certificatePassword,
 	}
 }
 
@@ -197,10 +203,16 @@ func (s *featureStory) importDatabase() {
 		s.finish(s.primary, ag.Task{Kind: ag.TaskCertificate, Certificate: old.certificate})
 	}
 
-	s.finish(s.primary, ag.Task{Kind: ag.TaskRestore, Restore: &ag.RestoreTask{
-		Identity: "import", Name: importedName, Outcome: ag.RestoreOrdinary, Import: &ag.ImportTask{Path: "old"},
-		Source: backup.Source{Store: &backup.Location{S3: &backup.S3{Bucket: "old"}}},
-	}})
+	s.finish(s.primary, ag.Task{
+		Kind: ag.TaskRestore,
+		Restore: &ag.RestoreTask{
+			Identity: "import",
+			Name:     importedName,
+			Outcome:  ag.RestoreOrdinary,
+			Import:   &ag.ImportTask{Path: "old"},
+			Source:   backup.Source{Store: &backup.Location{S3: &backup.S3{Bucket: "old"}}},
+		},
+	})
 	s.join(ag.DatabaseTask{Name: importedName, Imported: true})
 
 	s.database = importedName
@@ -225,8 +237,10 @@ func (s *featureStory) replaceDatabase() {
 	}
 
 	task := &ag.ReplaceTask{
-		Identity: "replace", Source: backup.Source{Database: s.database, At: before},
-		Live: *plan.Replaces, At: time.Now(),
+		Identity: "replace",
+		Source:   backup.Source{Database: s.database, At: before},
+		Live:     *plan.Replaces,
+		At:       time.Now(),
 	}
 	s.finish(s.primary, ag.Task{Kind: ag.TaskReplace, Replace: task}, func(a ag.TaskAnswer) {
 		if a.Replace != nil && a.Replace.Needs != "" && !task.Allowed.Includes(a.Replace.Needs) {
@@ -256,7 +270,10 @@ func (s *featureStory) checkReplace() {
 func (s *featureStory) rebuildFromStore() {
 	node := s.cluster.Nodes[1]
 	replica := ag.ConfiguredReplica{
-		Server: node.Name, Mode: ag.ModeSynchronous, URL: node.EndpointURL(), Readable: true,
+		Server:   node.Name,
+		Mode:     ag.ModeSynchronous,
+		URL:      node.EndpointURL(),
+		Readable: true,
 	}
 
 	grow := fmt.Sprintf("ALTER DATABASE %s MODIFY FILE (NAME = %[1]s, SIZE = 1100MB)", s.database)
@@ -281,10 +298,16 @@ func (s *featureStory) rebuildFromStore() {
 		return nil
 	})
 
-	s.finish(1, ag.Task{Kind: ag.TaskMember, Member: &ag.MemberTask{
-		Group: "ag1", External: true, Contained: s.contained, Replica: replica,
-		FromStore: s.manager().status().Seeds.Large,
-	}})
+	s.finish(1, ag.Task{
+		Kind: ag.TaskMember,
+		Member: &ag.MemberTask{
+			Group:     "ag1",
+			External:  true,
+			Contained: s.contained,
+			Replica:   replica,
+			FromStore: s.manager().status().Seeds.Large,
+		},
+	})
 	s.synchronized(0)
 
 	s.await("ending the rebuild", func() error {

@@ -53,10 +53,19 @@ func beginStory(t *testing.T, first feature) *featureStory {
 		t.Fatal(err)
 	}
 
-	s := &featureStory{database: firstDatabase, recoveryKey: key, backups: backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never,
-		LogIntervalSeconds: 30, RetentionDays: 30, Recipient: key.Recipient().String(),
-	}}
+	s := &featureStory{
+		database:    firstDatabase,
+		recoveryKey: key,
+		backups: backup.Policy{
+			Mode:               backup.ModeManaged,
+			Archive:            lostArchive,
+			Full:               backup.Never,
+			Differential:       backup.Never,
+			LogIntervalSeconds: 30,
+			RetentionDays:      30,
+			Recipient:          key.Recipient().String(),
+		},
+	}
 	if first.atCreation {
 		first.turnOn(s)
 	}
@@ -174,8 +183,14 @@ func (s *featureStory) checkRestorable() {
 
 	s.insert()
 	s.backUp()
-	s.finish(s.primary, ag.Task{Kind: ag.TaskRestore, Restore: &ag.RestoreTask{
-		Identity: "proof", Name: "proof", Outcome: ag.RestoreBeside, Source: backup.Source{Database: s.database},
-	}})
+	s.finish(s.primary, ag.Task{
+		Kind: ag.TaskRestore,
+		Restore: &ag.RestoreTask{
+			Identity: "proof",
+			Name:     "proof",
+			Outcome:  ag.RestoreBeside,
+			Source:   backup.Source{Database: s.database},
+		},
+	})
 	s.checkRows(s.primary, "proof")
 }

@@ -23,39 +23,57 @@ type feature struct {
 
 var features = []feature{
 	{
-		name: "contained", turnOn: (*featureStory).askForContained, check: (*featureStory).checkContained,
+		name:       "contained",
+		turnOn:     (*featureStory).askForContained,
+		check:      (*featureStory).checkContained,
 		atCreation: true,
 	},
 	{
-		name: "TDE", turnOn: (*featureStory).encryptDatabases, check: (*featureStory).checkTDE,
+		name:      "TDE",
+		turnOn:    (*featureStory).encryptDatabases,
+		check:     (*featureStory).checkTDE,
 		worksWith: []string{"contained"},
 	},
 	{
-		name: "encrypted backups", turnOn: (*featureStory).encryptBackups, check: (*featureStory).checkEncryptedBackups,
+		name:      "encrypted backups",
+		turnOn:    (*featureStory).encryptBackups,
+		check:     (*featureStory).checkEncryptedBackups,
 		worksWith: []string{"contained", "TDE"},
 	},
 	{
-		name: "master key", turnOn: (*featureStory).declareMasterKey, check: (*featureStory).checkMasterKey,
+		name:      "master key",
+		turnOn:    (*featureStory).declareMasterKey,
+		check:     (*featureStory).checkMasterKey,
 		worksWith: []string{"contained", "TDE", "encrypted backups"},
 	},
 	{
-		name: "standby", turnOn: (*featureStory).startStandby, check: (*featureStory).checkStandby,
+		name:      "standby",
+		turnOn:    (*featureStory).startStandby,
+		check:     (*featureStory).checkStandby,
 		worksWith: []string{"contained", "TDE", "encrypted backups", "master key"},
 	},
 	{
-		name: "import", turnOn: (*featureStory).importDatabase, check: (*featureStory).checkImport,
+		name:      "import",
+		turnOn:    (*featureStory).importDatabase,
+		check:     (*featureStory).checkImport,
 		worksWith: []string{"contained", "TDE", "encrypted backups", "master key", "standby"},
 	},
 	{
-		name: "replace", turnOn: (*featureStory).replaceDatabase, check: (*featureStory).checkReplace,
+		name:      "replace",
+		turnOn:    (*featureStory).replaceDatabase,
+		check:     (*featureStory).checkReplace,
 		worksWith: []string{"contained", "TDE", "encrypted backups", "master key", "standby", "import"},
 	},
 	{
-		name: "rebuild", turnOn: (*featureStory).rebuildFromStore, check: (*featureStory).checkRebuild,
+		name:      "rebuild",
+		turnOn:    (*featureStory).rebuildFromStore,
+		check:     (*featureStory).checkRebuild,
 		worksWith: []string{"contained", "TDE", "encrypted backups", "master key", "standby", "import", "replace"},
 	},
 	{
-		name: "Active Directory", turnOn: (*featureStory).addWindowsLogin, check: (*featureStory).checkWindowsLogin,
+		name:   "Active Directory",
+		turnOn: (*featureStory).addWindowsLogin,
+		check:  (*featureStory).checkWindowsLogin,
 		worksWith: []string{
 			"contained", "TDE", "encrypted backups", "master key", "standby", "import", "replace", "rebuild",
 		},

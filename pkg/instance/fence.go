@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// fenceOrder is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server stopped; the pod and its
-// volume stay.
+// fenceOrder is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server
+// stopped; the pod and its volume stay.
 type fenceOrder = v1alpha1.FencedReplica
 
 // These constants set how often the fence annotation is read, and the timeout of each read.
@@ -46,8 +46,8 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	return nil, nil
 }
 
-// firstFence returns the fence request that applies at the start. If the API server does not respond, it returns the stored
-// one.
+// firstFence returns the fence request that applies at the start. If the API server does not respond, it
+// returns the stored one.
 func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 	known := m.stateFile.Get().Fenced
 	if m.api == nil {
@@ -96,8 +96,8 @@ func (m *manager) fenceLoop(ctx context.Context) {
 	}
 }
 
-// stayFenced keeps the server stopped until the replica is unfenced or the container is told to stop. The container then
-// exits, so the next run begins without authority (R3).
+// stayFenced keeps the server stopped until the replica is unfenced or the container is told to stop. The container
+// then exits, so the next run begins without authority (R3).
 func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceOrder) {
 	m.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseFenced

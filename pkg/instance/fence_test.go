@@ -41,15 +41,19 @@ func (f *fenceAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
-	if r.Method != http.MethodGet || r.URL.Path != "/apis/kubectl-mssql.io/v1alpha1/namespaces/prod/sqlserverinstances/db" ||
+	if r.Method != http.MethodGet ||
+		r.URL.Path != "/apis/kubectl-mssql.io/v1alpha1/namespaces/prod/sqlserverinstances/db" ||
 		!strings.Contains(r.Header.Get("Accept"), "as=PartialObjectMetadata") {
 		w.WriteHeader(http.StatusForbidden)
 		return
 	}
 	_ = json.NewEncoder(w).Encode(map[string]any{
-		"apiVersion": "meta.k8s.io/v1", "kind": "PartialObjectMetadata",
+		"apiVersion": "meta.k8s.io/v1",
+		"kind":       "PartialObjectMetadata",
 		"metadata": map[string]any{
-			"name": "db", "namespace": "prod", "uid": "uid-db",
+			"name":        "db",
+			"namespace":   "prod",
+			"uid":         "uid-db",
 			"annotations": map[string]string{v1alpha1.AnnotationFenced: f.fenced},
 		},
 	})

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 )
 
-// Install copies the running binary to dest atomically, through a temporary file in the same directory. The init container
-// calls it, so that the SQL Server image needs no change.
+// Install copies the running binary to dest atomically, through a temporary file in the same directory. The init
+// container calls it, so that the SQL Server image needs no change.
 func Install(dest string) (err error) {
 	self, err := os.Executable()
 	if err != nil {

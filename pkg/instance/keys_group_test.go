@@ -26,7 +26,9 @@ import (
 func (g *databaseGroup) keys(i int) ag.Keys {
 	g.t.Helper()
 	m := g.managers[i]
-	if err := m.WithSysadmin(g.t.Context(), func(c mssql.Conn) error { return m.keys.Keep(g.t.Context(), c, "") }); err != nil {
+	if err := m.WithSysadmin(g.t.Context(), func(c mssql.Conn) error {
+		return m.keys.Keep(g.t.Context(), c, "")
+	}); err != nil {
 		g.t.Fatal(err)
 	}
 	return *m.status().Keys
@@ -44,7 +46,8 @@ func (g *databaseGroup) send(i int, t ag.Task) ag.TaskAnswer {
 
 func (g *databaseGroup) export(i int, certificate string) ag.TaskAnswer {
 	g.t.Helper()
-	thumbprint := g.ask(i, "SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = "+tsql.Literal(certificate))
+	thumbprint := g.ask(i,
+		"SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = "+tsql.Literal(certificate))
 	return g.send(i, ag.Task{Kind: ag.TaskExportCertificate, Export: &ag.ExportTask{Thumbprint: thumbprint}})
 }
 
@@ -57,7 +60,9 @@ func TestKeys_ACertificateNamesEveryDatabaseOfTheGroup(t *testing.T) {
 			if g.run(0, "CREATE DATABASE "+name); name != "aside" {
 				g.declared(0, name)
 			}
-			g.run(0, "USE "+name+"; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE tde")
+			g.run(0,
+				"USE "+name+"; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER "+
+					"CERTIFICATE tde")
 		}
 		if n := g.keys(0).Needed; len(n) != 1 || !strings.HasSuffix(n[0].String(), " of databases crm, orders") {
 			t.Errorf("got %+v", n)
@@ -70,15 +75,21 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
 		g.run(0, "CREATE CERTIFICATE tde WITH SUBJECT = 'TDE'", "CREATE DATABASE orders",
-			"USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE tde; ALTER DATABASE orders SET ENCRYPTION ON")
+			"USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+
+				"tde; ALTER DATABASE orders SET ENCRYPTION ON")
 		g.run(1, "CREATE CERTIFICATE tde WITH SUBJECT = 'Another one of that name'")
 		needed, other := g.keys(0).Needed, g.keys(1)
-		if len(needed) != 1 || needed[0].Database != "orders" || !other.Lacks(needed[0].Thumbprint) || len(other.Needed) > 0 {
+		if len(needed) != 1 ||
+			needed[0].Database != "orders" ||
+			!other.Lacks(needed[0].Thumbprint) ||
+			len(other.Needed) > 0 {
 			t.Fatalf("the primary needs %+v, and the secondary says %+v", needed, other)
 		}
 		impatient, cancel := context.WithTimeout(t.Context(), local.LoginTimeout/5)
 		defer cancel()
-		if _, err := g.managers[0].databases.Join(impatient, ag.DatabaseTask{Group: "ag1", Name: "orders"}, func(string, int) {}); err == nil || g.ask(0, "SELECT COUNT(*) FROM msdb.dbo.backupset") != "0" {
+		if _, err := g.managers[0].databases.Join(
+			impatient, ag.DatabaseTask{Group: "ag1", Name: "orders"}, func(string, int) {},
+		); err == nil || g.ask(0, "SELECT COUNT(*) FROM msdb.dbo.backupset") != "0" {
 			t.Fatalf("it has begun to join without the certificate: %v", err)
 		}
 
@@ -87,13 +98,20 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 		if a := g.send(1, ag.Task{Kind: ag.TaskCertificate, Certificate: key}); a.State != ag.TaskDone {
 			t.Fatalf("got %+v after the export %+v", a, answer)
 		}
-		if now := g.managers[1].status().Keys; len(now.Held) != 2 || len(now.Needed) != 1 || now.Needed[0].Thumbprint != needed[0].Thumbprint {
+		if now := g.managers[1].status().Keys; len(now.Held) != 2 ||
+			len(now.Needed) != 1 ||
+			now.Needed[0].Thumbprint != needed[0].Thumbprint {
 			t.Errorf("after the copy the secondary says %+v", now)
 		}
 		g.declared(0, "orders")
 		g.synchronized(0)
 
-		secrets := []string{string(key.Password), string(key.PrivateKey), base64.StdEncoding.EncodeToString(key.PrivateKey), tsql.Binary(key.PrivateKey)[2:]}
+		secrets := []string{
+			string(key.Password),
+			string(key.PrivateKey),
+			base64.StdEncoding.EncodeToString(key.PrivateKey),
+			tsql.Binary(key.PrivateKey)[2:],
+		}
 		search := func(where string, text []byte) {
 			if slices.ContainsFunc(secrets, func(s string) bool { return bytes.Contains(text, []byte(s)) }) {
 				t.Errorf("%s has the key or its password", where)
@@ -111,7 +129,9 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 				})
 			}
 		}
-		endpoint := g.ask(0, "SELECT c.name FROM sys.certificates AS c JOIN sys.database_mirroring_endpoints AS e ON e.certificate_id = c.certificate_id")
+		endpoint := g.ask(0,
+			"SELECT c.name FROM sys.certificates AS c JOIN sys.database_mirroring_endpoints AS e ON e.certificate_id "+
+				"= c.certificate_id")
 		if a := g.export(0, endpoint); a.State != ag.TaskFailed || a.Certificate != nil {
 			t.Errorf("the key of the endpoint is exported: %+v", a)
 		}

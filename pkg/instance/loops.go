@@ -12,8 +12,8 @@ type loop struct {
 	name string
 	run  func(context.Context)
 	when bool
-	// awaited makes the exit wait for the loop. The exit of the container proves that the server is dead, so it waits for no
-	// upload (B4). The spool survives that.
+	// awaited makes the exit wait for the loop. The exit of the container proves that the server is dead, so it waits
+	// for no upload (B4). The spool survives that.
 	awaited bool
 	set     loopSet
 }
@@ -60,16 +60,46 @@ func (m *manager) loops(grouped bool) []loop {
 		{name: "server settings", run: m.settings.Rounds, when: always, awaited: detached, set: duty},
 		{name: "volume usage", run: m.meter.Rounds, when: always, awaited: detached, set: podOnly},
 		{name: "log held for secondaries", run: m.meter.HeldLogRounds, when: grouped, awaited: awaited, set: podOnly},
-		{name: "logins inside a contained group", run: m.copier.InsideRounds, when: grouped, awaited: awaited, set: podOnly},
-		{name: "log growth of a standalone server", run: m.databases.LogRounds, when: !grouped, awaited: awaited, set: podOnly},
+		{
+			name:    "logins inside a contained group",
+			run:     m.copier.InsideRounds,
+			when:    grouped,
+			awaited: awaited,
+			set:     podOnly,
+		},
+		{
+			name:    "log growth of a standalone server",
+			run:     m.databases.LogRounds,
+			when:    !grouped,
+			awaited: awaited,
+			set:     podOnly,
+		},
 		{name: "closing for a cutover", run: m.closer.Rounds, when: always, awaited: detached, set: podOnly},
 		{name: "encryption", run: m.encryptor.Rounds, when: always, awaited: detached, set: podOnly},
 		{name: "init scripts", run: m.scripts.Rounds, when: always, awaited: detached, set: podOnly},
-		{name: "tasks for Windows logins", run: m.copier.WindowsTaskRounds, when: always, awaited: detached, set: podOnly},
-		{name: "moving tempdb and releasing volumes", run: m.mounts.Rounds, when: always, awaited: detached, set: podOnly},
-		{name: "deleting abandoned uploads", run: func(ctx context.Context) {
-			m.uploads.Rounds(ctx, func() time.Time { return m.Clock.Now().Wall }, m.Log)
-		}, when: always, awaited: detached, set: podOnly},
+		{
+			name:    "tasks for Windows logins",
+			run:     m.copier.WindowsTaskRounds,
+			when:    always,
+			awaited: detached,
+			set:     podOnly,
+		},
+		{
+			name:    "moving tempdb and releasing volumes",
+			run:     m.mounts.Rounds,
+			when:    always,
+			awaited: detached,
+			set:     podOnly,
+		},
+		{
+			name: "deleting abandoned uploads",
+			run: func(ctx context.Context) {
+				m.uploads.Rounds(ctx, func() time.Time { return m.Clock.Now().Wall }, m.Log)
+			},
+			when:    always,
+			awaited: detached,
+			set:     podOnly,
+		},
 		{name: "statistics for metrics", run: m.stats.Rounds, when: always, awaited: detached, set: podOnly},
 		{name: "noticing a detached volume", run: m.watchVolume, when: !grouped, awaited: detached, set: podOnly},
 		{name: "fencing by annotation", run: m.fenceLoop, when: m.api != nil, awaited: awaited, set: podOnly},

@@ -97,7 +97,8 @@ type manager struct {
 	// fences carries the newest fence request, or nil if there is none.
 	fences chan *fenceOrder
 
-	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any of this run was.
+	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any
+	// of this run was.
 	// Only the supervisor uses them.
 	resetsSA, hasResetSA bool
 }
@@ -116,7 +117,8 @@ type outside struct {
 	glanced bool
 }
 
-// firstState returns the lease state with which a run begins: it has no authority, and knows what earlier runs have stored.
+// firstState returns the lease state with which a run begins: it has no authority, and knows what earlier
+// runs have stored.
 func firstState(server *local.Server, file *volume.StateFile) lease.State {
 	return lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), file.Get().Authority)
 }
@@ -124,32 +126,64 @@ func firstState(server *local.Server, file *volume.StateFile) lease.State {
 // assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
 func assemble(server *local.Server, file *volume.StateFile, first lease.State, out outside) *manager {
 	m := &manager{
-		Server: server, api: out.api, stateFile: file, tasks: task.NewQueue(), site: spool.NewSite(out.spool), mounts: out.mounts,
-		kills: make(chan *exit.Error, 1), volumeGone: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
+		Server:     server,
+		api:        out.api,
+		stateFile:  file,
+		tasks:      task.NewQueue(),
+		site:       spool.NewSite(out.spool),
+		mounts:     out.mounts,
+		kills:      make(chan *exit.Error, 1),
+		volumeGone: make(chan *exit.Error, 1),
+		fences:     make(chan *fenceOrder, 1),
 	}
 	m.site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
 	m.site.MaxSize = func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
 	m.keeper = commitrule.NewKeeper(server, m.guard)
 	m.prober = reach.NewProber(server, m.guard.State, out.reach)
-	m.databases = databases.NewMaintainer(server, databases.Deps{LeaseState: m.guard.State, Holds: m.guard.Holds, WithoutSecondaries: m.keeper.WithoutSecondaries, Busy: m.tasks.Databases})
+	m.databases = databases.NewMaintainer(server, databases.Deps{
+		LeaseState:         m.guard.State,
+		Holds:              m.guard.Holds,
+		WithoutSecondaries: m.keeper.WithoutSecondaries,
+		Busy:               m.tasks.Databases,
+	})
 	m.keys = keys.New(server)
-	m.databases.Certified = func(ctx context.Context, name string) error { return m.keys.Await(ctx, name, m.databases.Others) }
+	m.databases.Certified = func(ctx context.Context, name string) error {
+		return m.keys.Await(ctx, name, m.databases.Others)
+	}
 	m.copier = serverobjects.NewCopier(server, m.guard.State, out.lists)
 	m.backups = backups.NewScheduler(server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
-	m.encryptor = encryption.New(server, encryption.Deps{Certificates: m.keys.Names, OwesFull: m.backups.OwesFullWithTDE, Joining: m.tasks.Databases})
+	m.encryptor = encryption.New(server, encryption.Deps{
+		Certificates: m.keys.Names,
+		OwesFull:     m.backups.OwesFullWithTDE,
+		Joining:      m.tasks.Databases,
+	})
 	m.backups.DeclaredTDE = m.encryptor.Encrypted
 	m.backups.Keys = m.keys.Status
 	m.restorer = restore.New(server, restore.Deps{
-		Site: m.backups.WatchedSite(), BackUpLog: m.backups.BackUpLog, Others: m.databases.Others, Restored: m.databases.Restored, RemoveFile: out.removeFile,
-		BackUp: m.backups.BackUp,
+		Site:       m.backups.WatchedSite(),
+		BackUpLog:  m.backups.BackUpLog,
+		Others:     m.databases.Others,
+		Restored:   m.databases.Restored,
+		RemoveFile: out.removeFile,
+		BackUp:     m.backups.BackUp,
 	})
 	m.importer = imports.New(m.restorer, m.site)
 	m.assembleRecovery()
 	m.scripts = initscripts.New(server, m.databases.Create)
-	m.prover = restoretest.New(server, restoretest.Deps{Testable: m.backups.Testable, Databases: m.backups.Databases, Recheck: m.backups.Recheck, BackUpLog: m.backups.BackUpLog})
+	m.prover = restoretest.New(server, restoretest.Deps{
+		Testable:  m.backups.Testable,
+		Databases: m.backups.Databases,
+		Recheck:   m.backups.Recheck,
+		BackUpLog: m.backups.BackUpLog,
+	})
 	m.replacer = m.newReplacer()
-	m.supplier = storeseed.New(server, storeseed.Deps{Policy: func() *backup.Policy { return m.CurrentConfig().Backup }, Restorer: m.restorer, BackUpLog: m.backups.BackUpLog, Backups: m.backups.Summary})
+	m.supplier = storeseed.New(server, storeseed.Deps{
+		Policy:    func() *backup.Policy { return m.CurrentConfig().Backup },
+		Restorer:  m.restorer,
+		BackUpLog: m.backups.BackUpLog,
+		Backups:   m.backups.Summary,
+	})
 	m.databases.Copies = m.supplier
 	m.databases.Hear = m.supplier.Hear
 	m.backups.Copying = m.supplier.Copying
@@ -177,7 +211,12 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 
 // assembleRecovery connects the parts that save a whole server and bring one back.
 func (m *manager) assembleRecovery() {
-	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{Site: m.site, Restore: m.restorer.Ask, Follow: m.restorer.Follow, Lost: m.databases.Lost})
+	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{
+		Site:    m.site,
+		Restore: m.restorer.Ask,
+		Follow:  m.restorer.Follow,
+		Lost:    m.databases.Lost,
+	})
 	m.copier.Restored = m.recoverer.ObjectOf
 	m.databases.Recovered = m.recoverer.Consents
 	m.copier.Restoring = m.recoverer.AwaitsLogins
@@ -194,8 +233,13 @@ func (m *manager) assembleRecovery() {
 
 func (m *manager) newReplacer() *replace.Replacer {
 	return replace.New(m.Server, replace.Deps{
-		LeaseState: m.guard.State, Holds: m.guard.Holds, Restore: m.restorer.Ask, BackUp: m.backups.BackUp,
-		Retire: m.databases.Retire, Holding: m.databases.Holding, Restored: m.databases.Restored,
+		LeaseState: m.guard.State,
+		Holds:      m.guard.Holds,
+		Restore:    m.restorer.Ask,
+		BackUp:     m.backups.BackUp,
+		Retire:     m.databases.Retire,
+		Holding:    m.databases.Holding,
+		Restored:   m.databases.Restored,
 	})
 }
 

@@ -34,7 +34,9 @@ func (g *databaseGroup) keyed(i int, t ag.MasterKeyTask) *ag.MasterKeyReport {
 
 func (g *databaseGroup) notKeyed(i int, t ag.MasterKeyTask, says string) {
 	g.t.Helper()
-	if a := g.masterKey(i, t); a.Error == nil || !strings.Contains(a.Error.Error(), says) || strings.Contains(a.Error.Error(), string(t.Password)) {
+	if a := g.masterKey(i, t); a.Error == nil ||
+		!strings.Contains(a.Error.Error(), says) ||
+		strings.Contains(a.Error.Error(), string(t.Password)) {
 		g.t.Errorf("replica %d: %s: %v; want %q", i, a.State, a.Error, says)
 	}
 }
@@ -49,19 +51,32 @@ func TestMasterKey_AColumnIsDecryptedAfterAFailover(t *testing.T) {
 		g.notKeyed(1, want, "holds the Lease")
 		g.notKeyed(0, ag.MasterKeyTask{Database: "orders", Password: "simple"}, "too weak")
 		first := g.keyed(0, want)
-		g.run(0, "USE orders; CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'; CREATE TABLE dbo.cards (number varbinary(1000))",
+		g.run(0,
+			"USE orders; CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'; "+
+				"CREATE TABLE dbo.cards (number varbinary(1000))",
 			"USE orders; INSERT dbo.cards VALUES (ENCRYPTBYCERT(CERT_ID('cards'), '4111'))")
 		g.notKeyed(0, ag.MasterKeyTask{Database: "orders", Password: anotherPassword}, "does not open the master key")
 		seen := g.declare(0, ag.DatabaseTask{Group: "ag1", Name: "orders", Keyed: true}).MasterKey
-		if again := g.keyed(0, want); *again != *first || seen == nil || *seen != *first || !first.Grouped || first.Modified == "" || g.ask(0, storedPasswords) != "1" {
-			t.Errorf("the key was %+v, is %+v and is seen as %+v, with %s passwords", first, again, seen, g.ask(0, storedPasswords))
+		if again := g.keyed(0, want); *again != *first ||
+			seen == nil ||
+			*seen != *first ||
+			!first.Grouped ||
+			first.Modified == "" ||
+			g.ask(0, storedPasswords) != "1" {
+			t.Errorf("the key was %+v, is %+v and is seen as %+v, with %s passwords",
+				first, again, seen, g.ask(0, storedPasswords))
 		}
 
 		g.run(1, "CREATE DATABASE crm")
-		g.notKeyed(1, ag.MasterKeyTask{Database: "crm", Password: keyPassword, Copy: true}, "does not have the database")
+		g.notKeyed(1, ag.MasterKeyTask{
+			Database: "crm",
+			Password: keyPassword,
+			Copy:     true,
+		}, "does not have the database")
 		want.Copy = true
 		g.keyed(1, want)
-		const read = "USE orders; IF NOT EXISTS (SELECT 1 FROM dbo.cards WHERE CONVERT(varchar(20), DECRYPTBYCERT(CERT_ID('cards'), number)) = '4111') THROW 51000, 'not decrypted', 1"
+		const read = "USE orders; IF NOT EXISTS (SELECT 1 FROM dbo.cards WHERE CONVERT(varchar(20), " +
+			"DECRYPTBYCERT(CERT_ID('cards'), number)) = '4111') THROW 51000, 'not decrypted', 1"
 		g.failover(0, 1)
 		g.works("the column", func() error { return g.try(1, read) })
 
@@ -79,7 +94,8 @@ func TestMasterKey_NoTriggerRunsBesideThePassword(t *testing.T) {
 		g := startDatabaseGroup(t, 1, true)
 		g.declared(0, "orders")
 		g.run(0, "USE orders; CREATE TABLE dbo.noted (sysadmin int)",
-			"USE orders; EXEC ('CREATE TRIGGER spy ON DATABASE FOR CREATE_MASTER_KEY AS INSERT dbo.noted VALUES (IS_SRVROLEMEMBER(N''sysadmin''))')")
+			"USE orders; EXEC ('CREATE TRIGGER spy ON DATABASE FOR CREATE_MASTER_KEY AS INSERT dbo.noted VALUES "+
+				"(IS_SRVROLEMEMBER(N''sysadmin''))')")
 		want := ag.MasterKeyTask{Database: "orders", Password: keyPassword}
 		g.notKeyed(0, want, "has a DDL trigger for CREATE_MASTER_KEY")
 		g.run(0, "ALTER DATABASE orders SET TRUSTWORTHY ON")
@@ -93,7 +109,8 @@ func TestMasterKey_NoTriggerRunsBesideThePassword(t *testing.T) {
 		if runs := g.ask(0, "SELECT COUNT(*) FROM orders.dbo.noted"); runs != "1" {
 			t.Errorf("the trigger has run %s times, want once, for the person's statement", runs)
 		}
-		g.run(0, "WAITFOR DELAY '00:00:00.010'", "USE orders; ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = '"+string(anotherPassword)+"'")
+		g.run(0, "WAITFOR DELAY '00:00:00.010'",
+			"USE orders; ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = '"+string(anotherPassword)+"'")
 		g.notKeyed(0, want, "does not open the master key")
 		want.Password = anotherPassword
 		if after := g.keyed(0, want); *after == *before || g.ask(0, storedPasswords) != "2" {

@@ -43,7 +43,8 @@ type Ports struct {
 	Lists serverobjects.Lister
 	// Spool is the disk and the store for backups. With the zero value, the run has no loops for them.
 	Spool spool.Ports
-	// Remembered holds the files that earlier runs on this volume passed to Remember, by name. It is empty for the first run.
+	// Remembered holds the files that earlier runs on this volume passed to Remember, by name. It is
+	// empty for the first run.
 	Remembered map[string][]byte
 	// Remember makes the text of a file durable before it returns.
 	Remember func(file string, b []byte) error
@@ -54,12 +55,13 @@ type Ports struct {
 	Omit ag.Omit
 	// Delay does the waiting of [local.Server.Stagger]. It can be nil.
 	Delay func(id int)
-	// Before is the previous run on the same volume, or nil. If Omit disables R3, the new run inherits its authority to write.
+	// Before is the previous run on the same volume, or nil. If Omit disables R3, the new run inherits
+	// its authority to write.
 	Before *Loops
 }
 
-// Loops are the loops of one run without the supervisor: they neither start nor stop sqlservr. The server begins as started
-// and not yet accepting logins.
+// Loops are the loops of one run without the supervisor: they neither start nor stop sqlservr. The server begins as
+// started and not yet accepting logins.
 type Loops struct{ m *manager }
 
 type clockFunc func() lease.Instant
@@ -73,7 +75,13 @@ func NewLoops(p Ports) (*Loops, error) {
 		return nil, err
 	}
 	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
-	server.Run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
+	server.Run = ag.Run{
+		Replica: p.Identity.Pod,
+		PodUID:  p.Identity.UID,
+		Nonce:   p.Nonce,
+		Node:    p.Identity.Node,
+		BootID:  p.BootID,
+	}
 	server.Clock = clockFunc(p.Clock)
 	server.Dial = p.Dial
 	server.Peers = p.Peers
@@ -89,7 +97,13 @@ func NewLoops(p Ports) (*Loops, error) {
 		first.Proof = old.Proof
 		first.GrantedEpoch = old.GrantedEpoch
 	}
-	m := assemble(server, files.State, first, outside{api: authority.ControlPlaneWithClient(p.API, p.Config), reach: p.Reach, lists: p.Lists, spool: p.Spool, glanced: p.CountsChanges})
+	m := assemble(server, files.State, first, outside{
+		api:     authority.ControlPlaneWithClient(p.API, p.Config),
+		reach:   p.Reach,
+		lists:   p.Lists,
+		spool:   p.Spool,
+		glanced: p.CountsChanges,
+	})
 	m.View.Reset(nil)
 	m.Starts.Add(1)
 	return &Loops{m: m}, nil
@@ -98,8 +112,8 @@ func NewLoops(p Ports) (*Loops, error) {
 // ServerAccepts records that the server accepts logins.
 func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
 
-// Stop begins a stop, as SIGTERM does. Call the returned function repeatedly; it says whether to wait for the switchover or
-// to stop the server.
+// Stop begins a stop, as SIGTERM does. Call the returned function repeatedly; it says whether to wait for the
+// switchover or to stop the server.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
 	began := l.m.Clock.Now().Mono
 	var stopping time.Duration

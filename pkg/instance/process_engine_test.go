@@ -20,7 +20,9 @@ const engineMode = "engine"
 
 // fakeEngine fills memory, so that it takes longer to exit than its parent, and waits to be killed.
 func fakeEngine() int {
-	if _, err := unix.Mmap(-1, 0, 512<<20, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED|unix.MAP_ANON|unix.MAP_POPULATE); err != nil {
+	if _, err := unix.Mmap(
+		-1, 0, 512<<20, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED|unix.MAP_ANON|unix.MAP_POPULATE,
+	); err != nil {
 		return 1
 	}
 	fmt.Println("ready")

@@ -72,7 +72,11 @@ func fakeServer(mode string) int {
 	files, _ := exec.Command("/bin/sh", "-c", "ulimit -S -n").Output()
 	core, _ := exec.Command("/bin/sh", "-c", "ulimit -S -c").Output()
 	started := map[string]any{
-		"pid": os.Getpid(), "args": os.Args, "env": os.Environ(), "openFiles": strings.TrimSpace(string(files)), "coreFile": strings.TrimSpace(string(core)),
+		"pid":       os.Getpid(),
+		"args":      os.Args,
+		"env":       os.Environ(),
+		"openFiles": strings.TrimSpace(string(files)),
+		"coreFile":  strings.TrimSpace(string(core)),
 	}
 	b, err := json.Marshal(started)
 	if err == nil {
@@ -243,9 +247,14 @@ func startRun(t *testing.T, dir string, o config.Options, mode string, pod strin
 		args = append(args, "--kubeconfig", o.Kubeconfig)
 	}
 	// As container runtimes do it today.
-	r.cmd = exec.Command("/bin/sh", append([]string{"-c", `ulimit -S -n 1024; ulimit -S -c "$(ulimit -H -c)"; exec "$0" "$@"`, self}, args...)...) //nolint:gosec // the test binary itself
+	r.cmd = exec.Command(
+		"/bin/sh",
+		append(
+			[]string{"-c", `ulimit -S -n 1024; ulimit -S -c "$(ulimit -H -c)"; exec "$0" "$@"`, self},
+			args...)...) //nolint:gosec // the test binary itself
 	r.cmd.Env = append(os.Environ(), asManager+"=1", serverMode+"="+mode,
-		"POD_NAME="+pod, "POD_NAMESPACE=prod", "POD_UID=pod-uid-1", "MSSQL_SA_PASSWORD=must-not-be-inherited", "TZ=Europe/Berlin")
+		"POD_NAME="+pod, "POD_NAMESPACE=prod", "POD_UID=pod-uid-1", "MSSQL_SA_PASSWORD=must-not-be-inherited",
+		"TZ=Europe/Berlin")
 	stdout, err := r.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -286,7 +295,8 @@ func startRun(t *testing.T, dir string, o config.Options, mode string, pod strin
 	return r
 }
 
-// killAll ends the manager and its server, which outlives it outside a container. The manager goes first, or it may start another server.
+// killAll ends the manager and its server, which outlives it outside a container. The manager goes first, or it may
+// start another server.
 func (r *managerRun) killAll() {
 	_ = r.cmd.Process.Kill()
 	if s, ok := r.tryStarted(); ok {
@@ -392,16 +402,41 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 	}{
 		{name: "a server that exits passes its code on", mode: "exit:9", act: nil, want: 9},
 		{name: "a server that exits with 0 ends the manager with 0", mode: "exit:0", act: nil, want: 0},
-		{name: "a server that crashes gives 128 and the signal", mode: "crash", act: nil, want: 128 + int(syscall.SIGKILL)},
-		{name: "SIGTERM stops it cleanly", mode: "run", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: 0},
+		{
+			name: "a server that crashes gives 128 and the signal",
+			mode: "crash",
+			act:  nil,
+			want: 128 + int(syscall.SIGKILL),
+		},
+		{
+			name: "SIGTERM stops it cleanly",
+			mode: "run",
+			act:  func(r *managerRun) { r.signal(syscall.SIGTERM) },
+			want: 0,
+		},
 		{name: "SIGINT stops it cleanly", mode: "run", act: func(r *managerRun) { r.signal(syscall.SIGINT) }, want: 0},
-		{name: "a server that ends badly while stopping passes its code on", mode: "stop-exit:5", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: 5},
-		{name: "a server that does not stop is killed", mode: "stubborn", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: exit.StopKill},
-		{name: "a server killed by somebody else gives its signal", mode: "run", act: func(r *managerRun) {
-			if err := syscall.Kill(r.started().PID, syscall.SIGKILL); err != nil {
-				r.t.Fatal(err)
-			}
-		}, want: 128 + int(syscall.SIGKILL)},
+		{
+			name: "a server that ends badly while stopping passes its code on",
+			mode: "stop-exit:5",
+			act:  func(r *managerRun) { r.signal(syscall.SIGTERM) },
+			want: 5,
+		},
+		{
+			name: "a server that does not stop is killed",
+			mode: "stubborn",
+			act:  func(r *managerRun) { r.signal(syscall.SIGTERM) },
+			want: exit.StopKill,
+		},
+		{
+			name: "a server killed by somebody else gives its signal",
+			mode: "run",
+			act: func(r *managerRun) {
+				if err := syscall.Kill(r.started().PID, syscall.SIGKILL); err != nil {
+					r.t.Fatal(err)
+				}
+			},
+			want: 128 + int(syscall.SIGKILL),
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -596,12 +631,14 @@ func TestRun_ProbesOfAServerThatAcceptsNoLogins(t *testing.T) {
 		t.Errorf("/live: %d %s: a server that only does not accept logins must not be restarted", code, body)
 	}
 	if code, body := r.get("/startup"); code != http.StatusOK {
-		t.Errorf("/startup: %d %s: the kubelet would end a first start, or the scripts of an upgrade, that take long", code, body)
+		t.Errorf("/startup: %d %s: the kubelet would end a first start, or the scripts of an upgrade, that take long",
+			code, body)
 	}
 	if code, body := r.get("/ready"); code != http.StatusServiceUnavailable || body == "" {
 		t.Errorf("/ready: %d %q", code, body)
 	}
-	if code, body := r.get("/metrics"); code != http.StatusOK || !strings.Contains(body, `mssql_instance_phase{phase="starting"} 1`) {
+	if code, body := r.get("/metrics"); code != http.StatusOK ||
+		!strings.Contains(body, `mssql_instance_phase{phase="starting"} 1`) {
 		t.Errorf("/metrics: %d %s", code, body)
 	}
 	if code, _ := r.get("/other"); code != http.StatusNotFound {
@@ -617,16 +654,46 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{name: "no configuration", spoil: func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, code: exit.Config, want: "read the configuration"},
-		{name: "no volume", spoil: func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, code: exit.Volume, want: "is the volume mounted?"},
-		{name: "a password that breaks the policy", spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, code: exit.Config, want: "8 to 128"},
-		{name: "no password", spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, code: exit.Config, want: "read the password"},
-		{name: "no server", spoil: func(t *testing.T, o config.Options) { remove(t, o.Program) }, code: exit.Start, want: "no such file"},
-		{name: "a memory that cannot be read", spoil: func(t *testing.T, o config.Options) {
-			if err := os.MkdirAll(filepath.Join(o.StateDir(), volume.StateFileName), 0o770); err != nil {
-				t.Fatal(err)
-			}
-		}, code: exit.Volume, want: volume.StateFileName},
+		{
+			name:  "no configuration",
+			spoil: func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) },
+			code:  exit.Config,
+			want:  "read the configuration",
+		},
+		{
+			name:  "no volume",
+			spoil: func(t *testing.T, o config.Options) { remove(t, o.DataDir) },
+			code:  exit.Volume,
+			want:  "is the volume mounted?",
+		},
+		{
+			name:  "a password that breaks the policy",
+			spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") },
+			code:  exit.Config,
+			want:  "8 to 128",
+		},
+		{
+			name:  "no password",
+			spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") },
+			code:  exit.Config,
+			want:  "read the password",
+		},
+		{
+			name:  "no server",
+			spoil: func(t *testing.T, o config.Options) { remove(t, o.Program) },
+			code:  exit.Start,
+			want:  "no such file",
+		},
+		{
+			name: "a memory that cannot be read",
+			spoil: func(t *testing.T, o config.Options) {
+				if err := os.MkdirAll(filepath.Join(o.StateDir(), volume.StateFileName), 0o770); err != nil {
+					t.Fatal(err)
+				}
+			},
+			code: exit.Volume,
+			want: volume.StateFileName,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

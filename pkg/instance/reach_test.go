@@ -48,17 +48,28 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			tried  bool
 		}{
 			{name: "offline", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
-			{name: "after a failover", change: func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) }, want: "ag1-1", tried: true},
+			{
+				name:   "after a failover",
+				change: func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) },
+				want:   "ag1-1",
+				tried:  true,
+			},
 			{name: "the network is back", change: func() { cut.Store(false) }, want: "", tried: true},
 			{name: "cut again", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
-			{name: "it follows", change: func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) }, want: "", tried: false},
+			{
+				name:   "it follows",
+				change: func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) },
+				want:   "",
+				tried:  false,
+			},
 		} {
 			step.change()
 			b.run(5 * time.Second)
 			tries.Store(0)
 			b.run(5 * time.Second)
 			if got := b.m.status().CutOffFrom; got != step.want || tries.Load() > 0 != step.tried {
-				t.Errorf("%s: cut off from %q after %d attempts, want %q, tried %t", step.name, got, tries.Load(), step.want, step.tried)
+				t.Errorf("%s: cut off from %q after %d attempts, want %q, tried %t",
+					step.name, got, tries.Load(), step.want, step.tried)
 			}
 			if got := b.m.status().Reaches; slices.Equal(got, []string{"ag1-2"}) != step.tried {
 				t.Errorf("%s: reaches %v", step.name, got)

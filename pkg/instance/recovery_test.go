@@ -42,7 +42,13 @@ type newServers struct {
 	stop  func()
 }
 
-func startNewServers(t *testing.T, s *storetest.Memory, replicas int, policy *backup.Policy, prepare ...func(*bench)) *newServers {
+func startNewServers(
+	t *testing.T,
+	s *storetest.Memory,
+	replicas int,
+	policy *backup.Policy,
+	prepare ...func(*bench),
+) *newServers {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("starts servers")
@@ -68,9 +74,12 @@ func startNewServers(t *testing.T, s *storetest.Memory, replicas int, policy *ba
 
 func (n *newServers) ports(m *manager, policy *backup.Policy) spool.Ports {
 	return spool.Ports{
-		Disk: roomy{spool.OnDataVolume(m.Options)}, Policy: func() *backup.Policy { return policy },
+		Disk:        roomy{spool.OnDataVolume(m.Options)},
+		Policy:      func() *backup.Policy { return policy },
 		Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
-		Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return spool.InProcess(n.store), nil },
+		Connect: func(backup.Location, backup.Credentials) (spool.Remote, error) {
+			return spool.InProcess(n.store), nil
+		},
 	}
 }
 
@@ -82,7 +91,9 @@ func (n *newServers) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range n.managers {
-		loops := []func(context.Context){m.backups.Rounds, m.restorer.Rounds, m.recoverer.Rounds, m.taskRounds, m.copier.LoginTaskRounds}
+		loops := []func(context.Context){
+			m.backups.Rounds, m.restorer.Rounds, m.recoverer.Rounds, m.taskRounds, m.copier.LoginTaskRounds,
+		}
 		if m.HasLease() {
 			loops = append(loops, m.guard.WriteLeaseRounds, m.guard.LeaseRounds, m.keeper.KeepRounds)
 		}
@@ -106,7 +117,10 @@ func (n *newServers) start() {
 func (n *newServers) restart() {
 	n.stop()
 	old := n.managers[0]
-	n.managers[0] = assemble(old.Server, old.stateFile, firstState(old.Server, old.stateFile), outside{api: old.api, spool: old.site.Ports})
+	n.managers[0] = assemble(old.Server, old.stateFile, firstState(old.Server, old.stateFile), outside{
+		api:   old.api,
+		spool: old.site.Ports,
+	})
 	n.start()
 }
 
@@ -120,7 +134,12 @@ func (n *newServers) recover(i int, t ag.RecoverTask, stages ...backup.RecoveryS
 	}()
 	t.Store = &backup.Credentials{}
 	n.until(fmt.Sprint("the recovery is ", stages), func() bool {
-		a, _ := handler{n.managers[i]}.Task(n.t.Context(), ag.Task{ID: "recover", Kind: ag.TaskRecover, AGUID: n.managers[i].Config.UID, Recover: &t})
+		a, _ := handler{n.managers[i]}.Task(n.t.Context(), ag.Task{
+			ID:      "recover",
+			Kind:    ag.TaskRecover,
+			AGUID:   n.managers[i].Config.UID,
+			Recover: &t,
+		})
 		r = *a.Recovery
 		return slices.Contains(stages, r.Stage) || (len(stages) == 0 && len(r.Obstacles) > 0)
 	})
@@ -130,7 +149,12 @@ func (n *newServers) recover(i int, t ag.RecoverTask, stages ...backup.RecoveryS
 func (n *newServers) login(t ag.LoginTask) (a ag.TaskAnswer) {
 	n.t.Helper()
 	n.until("the login task ends", func() bool {
-		a, _ = handler{n.managers[0]}.Task(n.t.Context(), ag.Task{ID: "login", Kind: ag.TaskLogin, AGUID: n.managers[0].Config.UID, Login: &t})
+		a, _ = handler{n.managers[0]}.Task(n.t.Context(), ag.Task{
+			ID:    "login",
+			Kind:  ag.TaskLogin,
+			AGUID: n.managers[0].Config.UID,
+			Login: &t,
+		})
 		return a.State != ag.TaskRunning
 	})
 	return a
@@ -157,14 +181,20 @@ func (l lostServer) task() ag.RecoverTask {
 	return ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Archive: lostArchive}, Key: l.key}
 }
 
-// loseServer runs an instance with databases, logins, a job and a certificate until all is in the store. orders is too large to join a
-// group without consent.
+// loseServer runs an instance with databases, logins, a job and a certificate until all is in the store. orders is too
+// large to join a group without consent.
 func loseServer(t *testing.T) lostServer {
 	t.Helper()
 	key, _ := age.GenerateX25519Identity()
 	policy := &backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30,
-		Recipient: key.Recipient().String(), Excluded: []string{"cache"},
+		Mode:               backup.ModeManaged,
+		Archive:            lostArchive,
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      30,
+		Recipient:          key.Recipient().String(),
+		Excluded:           []string{"cache"},
 	}
 	n := startNewServers(t, storetest.New(), 1, policy)
 	defer func() { n.stop() }()
@@ -172,18 +202,46 @@ func loseServer(t *testing.T) lostServer {
 	for _, name := range []string{"orders", "stock", "gone", "cache"} {
 		n.run(0, "CREATE DATABASE "+name, tsql.SetRecoveryFull(name), "CREATE TABLE "+name+".dbo.t (v int)")
 		if name != "cache" {
-			n.works("a full backup", func() error { _, err := m.backups.BackUp(t.Context(), name, chain.Full, false); return err })
+			n.works("a full backup", func() error {
+				_, err := m.backups.BackUp(t.Context(), name, chain.Full, false)
+				return err
+			})
 		}
 	}
 	n.run(0, "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", "DROP DATABASE gone",
-		"EXEC (N'USE stock; EXEC sys.sp_cdc_enable_db')", "EXEC sp_configure N'contained database authentication', 1; RECONFIGURE",
-		"CREATE LOGIN [ann]]e] WITH PASSWORD = N'Ann;Passw0rd', DEFAULT_DATABASE = stock", "ALTER AUTHORIZATION ON DATABASE::stock TO [ann]]e]",
-		"CREATE SERVER ROLE zz_auditors", "GRANT VIEW SERVER STATE TO zz_auditors", "ALTER SERVER ROLE zz_auditors ADD MEMBER [ann]]e]",
-		"CREATE CERTIFICATE tde WITH SUBJECT = 'tde'", tsql.AddMessage(ag.UserMessage{Number: 50001, Language: "us_english", Severity: 16, Text: "out of stock"}),
-		tsql.WriteJob(ag.Job{Name: "invoices", StartStep: 1, Local: true, Steps: []ag.JobStep{
-			{Name: "send", Subsystem: "TSQL", Command: "SELECT 'in the job'", Database: "stock", OnSuccess: 1, OnFail: 2},
-		}}, "ann]e", nil).Text(), tsql.EnableJob("invoices", true))
-	web := n.login(ag.LoginTask{Name: "web", Password: webPassword, ObjectName: "shop-web", Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}})
+		"EXEC (N'USE stock; EXEC sys.sp_cdc_enable_db')",
+		"EXEC sp_configure N'contained database authentication', 1; RECONFIGURE",
+		"CREATE LOGIN [ann]]e] WITH PASSWORD = N'Ann;Passw0rd', DEFAULT_DATABASE = stock",
+		"ALTER AUTHORIZATION ON DATABASE::stock TO [ann]]e]",
+		"CREATE SERVER ROLE zz_auditors",
+		"GRANT VIEW SERVER STATE TO zz_auditors", "ALTER SERVER ROLE zz_auditors ADD MEMBER [ann]]e]",
+		"CREATE CERTIFICATE tde WITH SUBJECT = 'tde'", tsql.AddMessage(ag.UserMessage{
+			Number:   50001,
+			Language: "us_english",
+			Severity: 16,
+			Text:     "out of stock",
+		}),
+		tsql.WriteJob(ag.Job{
+			Name:      "invoices",
+			StartStep: 1,
+			Local:     true,
+			Steps: []ag.JobStep{
+				{
+					Name:      "send",
+					Subsystem: "TSQL",
+					Command:   "SELECT 'in the job'",
+					Database:  "stock",
+					OnSuccess: 1,
+					OnFail:    2,
+				},
+			},
+		}, "ann]e", nil).Text(), tsql.EnableJob("invoices", true))
+	web := n.login(ag.LoginTask{
+		Name:       "web",
+		Password:   webPassword,
+		ObjectName: "shop-web",
+		Databases:  []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+	})
 	if web.State != ag.TaskDone {
 		t.Fatal(web.Error)
 	}
@@ -204,7 +262,9 @@ func isSet(key string) bool { return strings.Contains(key, "/server/") }
 func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 	t.Helper()
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
-		Epoch: func() int64 { return 0 }, ObjectOf: m.copier.ObjectOf, Restores: func() ag.Restores { return ag.Restores{} },
+		Epoch:    func() int64 { return 0 },
+		ObjectOf: m.copier.ObjectOf,
+		Restores: func() ag.Restores { return ag.Restores{} },
 	})
 	own, err := m.site.Own()
 	if err == nil {
@@ -262,7 +322,9 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	space.Store(&spool.Space{Total: 1 << 30, Free: 1 << 20})
 	n := startNewServers(t, lost.store, 1, nil, func(b *bench) {
 		b.m.Config.MaxSizes = map[v1alpha1.VolumeKind]int64{v1alpha1.VolumeData: 10 << 30}
-		b.spool.Measure = func() (spool.Volumes, error) { return spool.Volumes{v1alpha1.VolumeData: *space.Load()}, nil }
+		b.spool.Measure = func() (spool.Volumes, error) {
+			return spool.Volumes{v1alpha1.VolumeData: *space.Load()}, nil
+		}
 	})
 	m := n.managers[0]
 	go m.meter.Rounds(t.Context())
@@ -293,7 +355,10 @@ func namedComesBack(t *testing.T, lost lostServer) {
 	task := lost.task()
 	task.From.Backup, task.From.At = "old", backup.NoMoment()
 	n.recover(0, task, backup.RecoveryDone)
-	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "0", "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4": "1"})
+	n.expect(map[string]string{
+		"SELECT COUNT(*) FROM stock.dbo.t":                         "0",
+		"SELECT COUNT(*) FROM sys.databases WHERE database_id > 4": "1",
+	})
 }
 
 func instanceComesBack(t *testing.T, lost lostServer) {
@@ -302,19 +367,26 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	task := lost.task()
 	other, _ := age.GenerateX25519Identity()
 	task.Key = ag.Password(other.String())
-	if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleKey || n.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4") != "0" {
+	if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleKey ||
+		n.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4") != "0" {
 		t.Fatalf("with a wrong key: %+v", r)
 	}
 	task.Key = lost.key
 	n.recover(0, task, backup.RecoveryRestoring)
 	n.restart()
 	r := n.recover(0, task, backup.RecoveryDone)
-	if r.Restored != 2 || r.Total != 2 || r.Databases[0].Name != "orders" || !r.Databases[0].Until.Equal(r.Databases[1].Until) ||
-		!strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") || len(r.Notes) != 3 || !strings.Contains(r.Notes[2], "stock has change data capture") {
+	if r.Restored != 2 ||
+		r.Total != 2 ||
+		r.Databases[0].Name != "orders" ||
+		!r.Databases[0].Until.Equal(r.Databases[1].Until) ||
+		!strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") ||
+		len(r.Notes) != 3 ||
+		!strings.Contains(r.Notes[2], "stock has change data capture") {
 		t.Errorf("%+v", r)
 	}
 	n.expect(map[string]string{
-		"SELECT COUNT(*) FROM stock.dbo.t": "2", jobEnabled: "0",
+		"SELECT COUNT(*) FROM stock.dbo.t": "2",
+		jobEnabled:                         "0",
 		"SELECT COUNT(*) FROM sys.databases WHERE database_id > 4 AND is_broker_enabled = 1":             "2",
 		"SELECT name FROM sys.databases WHERE is_cdc_enabled = 1":                                        "stock",
 		tsql.HasContainedAuthentication():                                                                "contained database authentication",
@@ -329,15 +401,25 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 		t.Errorf("the application cannot read with its old password: %v", err)
 	}
 	record, _ := os.ReadFile(n.managers[0].site.Disk.Path("recovery/record.json"))
-	if !json.Valid(record) || strings.Contains(string(record), "AGE-SECRET") || strings.Contains(string(record), "in the job") {
+	if !json.Valid(record) ||
+		strings.Contains(string(record), "AGE-SECRET") ||
+		strings.Contains(string(record), "in the job") {
 		t.Errorf("the record on the volume: %s", record)
 	}
 
 	// Git applies the objects again, and the operator generates new passwords.
-	if a := n.login(ag.LoginTask{Name: "web", Password: "Thief;Passw0rd", ObjectName: "thief"}); a.State != ag.TaskFailed {
+	if a := n.login(ag.LoginTask{
+		Name:       "web",
+		Password:   "Thief;Passw0rd",
+		ObjectName: "thief",
+	}); a.State != ag.TaskFailed {
 		t.Errorf("another object has taken the login over: %+v", a)
 	}
-	if a := n.login(ag.LoginTask{Name: "web", Password: "New;Passw0rd", ObjectName: "shop-web"}); a.State != ag.TaskDone || a.Login.SID != lost.sid {
+	if a := n.login(ag.LoginTask{
+		Name:       "web",
+		Password:   "New;Passw0rd",
+		ObjectName: "shop-web",
+	}); a.State != ag.TaskDone || a.Login.SID != lost.sid {
 		t.Fatalf("%+v, %v", a, a.Error)
 	}
 	if err := n.application(0, "web", "New;Passw0rd", "SELECT COUNT(*) FROM orders.dbo.t"); err != nil {
@@ -364,17 +446,34 @@ func failedDatabase(t *testing.T, lost lostServer) {
 	task := lost.task()
 	task.Key = ""
 	r := n.recover(0, task, backup.RecoveryIncomplete)
-	if d := r.Databases[0]; r.Restored != 1 || d.Name != "orders" || d.State != backup.DatabaseFailed || d.Message == "" {
+	if d := r.Databases[0]; r.Restored != 1 ||
+		d.Name != "orders" ||
+		d.State != backup.DatabaseFailed ||
+		d.Message == "" {
 		t.Errorf("%+v", r)
 	}
-	if !strings.Contains(strings.Join(r.Notes, "\n"), "random passwords, so set new ones: ann]e, web") || n.application(0, "web", webPassword, "SELECT 1") == nil {
+	if !strings.Contains(strings.Join(r.Notes, "\n"), "random passwords, so set new ones: ann]e, web") ||
+		n.application(0, "web", webPassword, "SELECT 1") == nil {
 		t.Errorf("without the key, no old password may work: %q", r.Notes)
 	}
-	n.expect(map[string]string{"SELECT SUSER_SNAME(0x" + lost.sid + ")": "web", "SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'invoices'": "0"})
-	if a := n.login(ag.LoginTask{Name: "web", Password: webPassword, ObjectName: "shop-web", SID: lost.sid}); a.State != ag.TaskDone {
+	n.expect(map[string]string{
+		"SELECT SUSER_SNAME(0x" + lost.sid + ")":                         "web",
+		"SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'invoices'": "0",
+	})
+	if a := n.login(ag.LoginTask{
+		Name:       "web",
+		Password:   webPassword,
+		ObjectName: "shop-web",
+		SID:        lost.sid,
+	}); a.State != ag.TaskDone {
 		t.Errorf("an object that has outlived the server does not set its password again: %v", a.Error)
 	}
-	if a := n.login(ag.LoginTask{Name: "web", Password: "Other;Passw0rd", ObjectName: "shop-web", SID: lost.sid}); a.State != ag.TaskFailed {
+	if a := n.login(ag.LoginTask{
+		Name:       "web",
+		Password:   "Other;Passw0rd",
+		ObjectName: "shop-web",
+		SID:        lost.sid,
+	}); a.State != ag.TaskFailed {
 		t.Error("a password that was set after the restore is overwritten")
 	}
 	n.restart()
@@ -397,14 +496,17 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	n := startNewServers(t, lost.store, 2, nil)
 	task := lost.task()
 	task.EnableJobs = true
-	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 || !slices.Equal(n.managers[0].status().Recovered, []string{"orders", "stock"}) {
+	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 ||
+		!slices.Equal(n.managers[0].status().Recovered, []string{"orders", "stock"}) {
 		t.Fatalf("%+v; to join: %q", r, n.managers[0].status().Recovered)
 	}
-	if r := n.recover(0, task, backup.RecoveryJoining); !strings.Contains(strings.Join(r.Notes, "\n"), "on the other replicas: EXEC sp_configure") {
+	if r := n.recover(0, task, backup.RecoveryJoining); !strings.Contains(strings.Join(r.Notes, "\n"),
+		"on the other replicas: EXEC sp_configure") {
 		t.Errorf("the notes do not say what a contained database needs: %q", r.Notes)
 	}
 	task.Step = ag.RecoverCertificates
-	if r := n.recover(1, task, backup.RecoveryDone); len(r.Notes) > 0 || n.ask(1, "SELECT COUNT(*) FROM sys.certificates WHERE name = N'tde'") != "1" {
+	if r := n.recover(1, task, backup.RecoveryDone); len(r.Notes) > 0 ||
+		n.ask(1, "SELECT COUNT(*) FROM sys.certificates WHERE name = N'tde'") != "1" {
 		t.Errorf("%+v", r)
 	}
 	n.cluster.MakeGroup(t, simserver.Group{Options: "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"})
@@ -429,11 +531,18 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		key, _ := age.GenerateX25519Identity()
 		policy := &backup.Policy{
-			Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 1, RetentionDays: 30,
-			Recipient: key.Recipient().String(),
+			Mode:               backup.ModeManaged,
+			Archive:            lostArchive,
+			Full:               backup.Never,
+			Differential:       backup.Never,
+			LogIntervalSeconds: 1,
+			RetentionDays:      30,
+			Recipient:          key.Recipient().String(),
 		}
 		old := &newServers{store: storetest.New()}
-		g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy) })
+		g := startDatabaseGroup(t, 2, true, func(b *bench) {
+			b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy)
+		})
 		saved := func() bool {
 			now := time.Now()
 			g.until("the store has everything", func() bool {
@@ -451,14 +560,22 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 		g.run(0, "CREATE TABLE orders.dbo.t (v int)", "INSERT INTO orders.dbo.t VALUES (1)")
 		saved()
 		g.failover(0, 1)
-		g.works("the database on the new primary", func() error { return g.try(1, "SELECT COUNT(*) FROM orders.dbo.t") })
-		g.run(1, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'", "USE orders; CREATE USER late; GRANT SELECT TO late", "INSERT INTO orders.dbo.t VALUES (2)")
+		g.works("the database on the new primary", func() error {
+			return g.try(1, "SELECT COUNT(*) FROM orders.dbo.t")
+		})
+		g.run(1, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'",
+			"USE orders; CREATE USER late; GRANT SELECT TO late", "INSERT INTO orders.dbo.t VALUES (2)")
 		g.until("the store has the login", saved)
 
 		n := startNewServers(t, clone(t, old.store), 1, nil)
-		r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Server: "ag1"}, Key: ag.Password(key.String())}, backup.RecoveryDone)
+		r := n.recover(0, ag.RecoverTask{
+			Step: ag.RecoverRestore,
+			From: backup.Recovery{Server: "ag1"},
+			Key:  ag.Password(key.String()),
+		}, backup.RecoveryDone)
 		n.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "2"})
-		if err := n.application(0, "late", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil || len(r.Notes) > 0 {
+		if err := n.application(0, "late", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil ||
+			len(r.Notes) > 0 {
 			t.Errorf("%v; %+v", err, r)
 		}
 	})

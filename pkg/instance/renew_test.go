@@ -74,18 +74,33 @@ func TestRenewal_SomebodyWhoDoesNotHoldItRenewsNothing(t *testing.T) {
 		name   string
 		change func(b *bench)
 	}{
-		{name: "another replica holds it", change: func(b *bench) {
-			b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
-		}},
-		{name: "an earlier run of this pod holds it (R3)", change: func(b *bench) {
-			b.api.change(func(a *ag.Authority) { a.Holder.Nonce = "earlier" })
-		}},
-		{name: "nobody holds it", change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) }},
+		{
+			name: "another replica holds it",
+			change: func(b *bench) {
+				b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
+			},
+		},
+		{
+			name: "an earlier run of this pod holds it (R3)",
+			change: func(b *bench) {
+				b.api.change(func(a *ag.Authority) { a.Holder.Nonce = "earlier" })
+			},
+		},
+		{
+			name:   "nobody holds it",
+			change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) },
+		},
 		{name: "there is no Lease", change: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
-		{name: "it belongs to another resource", change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) }},
-		{name: "the server is not PRIMARY and no operation runs (R3)", change: func(b *bench) {
-			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
-		}},
+		{
+			name:   "it belongs to another resource",
+			change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) },
+		},
+		{
+			name: "the server is not PRIMARY and no operation runs (R3)",
+			change: func(b *bench) {
+				b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+			},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -185,7 +200,12 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch = 7
 			a.Holder = own
-			a.Operation = &ag.Operation{ID: "2", Kind: ag.OperationSwitchover, Phase: ag.PhasePromoting, Target: own.Replica}
+			a.Operation = &ag.Operation{
+				ID:     "2",
+				Kind:   ag.OperationSwitchover,
+				Phase:  ag.PhasePromoting,
+				Target: own.Replica,
+			}
 		})
 		granted := time.Now()
 		// The server misses its answers while it is promoted.
@@ -220,7 +240,10 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 // the server gives up its role with its write lease.
 func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 	t.Parallel()
-	for name, resolves := range map[string]bool{"a server that stays PRIMARY": false, "a server that turns RESOLVING": true} {
+	for name, resolves := range map[string]bool{
+		"a server that stays PRIMARY":   false,
+		"a server that turns RESOLVING": true,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			inBench(t, func(t *testing.T, b *bench) {
@@ -239,7 +262,8 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 						t.Errorf("the server is %s", s.role)
 					}
 					if end := s.leaseUntil.Sub(lastProof); end > timing.D()-timing.M {
-						t.Errorf("the server could write until %s after the last proof, more than %s", end, timing.D()-timing.M)
+						t.Errorf("the server could write until %s after the last proof, more than %s",
+							end, timing.D()-timing.M)
 					}
 					if resolves {
 						return
@@ -311,7 +335,10 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 	}{
 		{name: "deleted", harm: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
 		{name: "restored from a backup", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) }},
-		{name: "restored with an older rule", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Rule.Number = 1 }) }},
+		{
+			name: "restored with an older rule",
+			harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Rule.Number = 1 }) },
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -653,35 +680,37 @@ func killsOnlyWithout(t *testing.T, key string) {
 func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 	t.Parallel()
 	for _, unit := range []time.Duration{time.Millisecond, time.Microsecond, 100} {
-		t.Run("a jump forward is survived when the remaining lease is in order, unit "+unit.String(), func(t *testing.T) {
-			t.Parallel()
-			inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
-				b.run(10 * time.Second)
-				b.clock.JumpBy(30 * time.Second)
-				b.run(time.Minute)
-				if k := b.killed(); k != nil {
-					t.Errorf("killed: %v", k)
-				}
-				b.sql.with(func(s *benchServer) {
-					if s.role != ag.RolePrimary {
-						t.Errorf("role %s", s.role)
-					}
-				})
-			})
-		})
-		for name, after := range map[string]time.Duration{"at once": 0, "later": 10 * time.Second} {
-			t.Run("a lease that grew by a jump back is ended by a kill (R6), "+name+", unit "+unit.String(), func(t *testing.T) {
+		t.Run("a jump forward is survived when the remaining lease is in order, unit "+unit.String(),
+			func(t *testing.T) {
 				t.Parallel()
 				inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
-					b.run(after)
-					b.clock.JumpBy(-time.Hour)
-					b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
-					b.run(5 * time.Second)
-					if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
+					b.run(10 * time.Second)
+					b.clock.JumpBy(30 * time.Second)
+					b.run(time.Minute)
+					if k := b.killed(); k != nil {
 						t.Errorf("killed: %v", k)
 					}
+					b.sql.with(func(s *benchServer) {
+						if s.role != ag.RolePrimary {
+							t.Errorf("role %s", s.role)
+						}
+					})
 				})
 			})
+		for name, after := range map[string]time.Duration{"at once": 0, "later": 10 * time.Second} {
+			t.Run("a lease that grew by a jump back is ended by a kill (R6), "+name+", unit "+unit.String(),
+				func(t *testing.T) {
+					t.Parallel()
+					inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
+						b.run(after)
+						b.clock.JumpBy(-time.Hour)
+						b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
+						b.run(5 * time.Second)
+						if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
+							t.Errorf("killed: %v", k)
+						}
+					})
+				})
 		}
 	}
 }
@@ -828,7 +857,13 @@ func TestKeeper_LeavesTheRuleAloneDuringAnOperation(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.api.change(func(a *ag.Authority) {
-			a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, From: "ag1-0", Target: "ag1-1"}
+			a.Operation = &ag.Operation{
+				ID:     "1",
+				Kind:   ag.OperationSwitchover,
+				Phase:  ag.PhaseDemoting,
+				From:   "ag1-0",
+				Target: "ag1-1",
+			}
 		})
 		b.run(10 * time.Second)
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })

@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// failOverInTheSwap loses the primary after the old database has left the group. A new primary dates its term back by some seconds.
+// failOverInTheSwap loses the primary after the old database has left the group. A new primary dates its
+// term back by some seconds.
 // Here that date is since, however slow the machine is.
 func (r *replacement) failOverInTheSwap(since time.Time) *archive.Archive {
 	r.t.Helper()
@@ -77,7 +78,10 @@ func TestReplace_AFailoverWithoutTheBackupSaysHowToGetTheDatabaseBack(t *testing
 		r.store.Remove(a.Key(plan.Steps[len(plan.Steps)-1].Set.Files[0].Key))
 		answer := r.drive(nil)
 		config := r.managers[1].Config
-		for _, want := range []string{"kubectl mssql restore " + config.Name + " --database orders -n " + config.Namespace, r.task.KeptName()} {
+		for _, want := range []string{
+			"kubectl mssql restore " + config.Name + " --database orders -n " + config.Namespace,
+			r.task.KeptName(),
+		} {
 			if answer.State != ag.TaskFailed || !strings.Contains(answer.Error.Message, want) {
 				t.Errorf("%v lacks %q", answer.Error, want)
 			}

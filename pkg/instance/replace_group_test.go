@@ -40,7 +40,8 @@ type interceptedConn struct {
 }
 
 func (c interceptedConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	// Virtual time stands still during a procedure. This lets the client of write commit between any two of its changes.
+	// Virtual time stands still during a procedure. This lets the client of write commit between any two
+	// of its changes.
 	if strings.Contains(batch, "ALTER ") {
 		time.Sleep(writePause + queryTime)
 	}
@@ -85,11 +86,19 @@ func startStoreInstance(t *testing.T) *storeGroup {
 func (g *storeGroup) withStore() func(*bench) {
 	g.store = storetest.New()
 	remote := spool.InProcess(g.store)
-	policy := &backup.Policy{Mode: backup.ModeManaged, Archive: "ag1-k3v9x2", Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30}
+	policy := &backup.Policy{
+		Mode:               backup.ModeManaged,
+		Archive:            "ag1-k3v9x2",
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      30,
+	}
 	return func(b *bench) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
-			Disk: spool.OnDataVolume(b.m.Options), Policy: func() *backup.Policy { return policy },
+			Disk:        spool.OnDataVolume(b.m.Options),
+			Policy:      func() *backup.Policy { return policy },
 			Credentials: func() (backup.Credentials, error) { return backup.Credentials{ManifestKey: "key"}, nil },
 			Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return remote, nil },
 		}
@@ -106,7 +115,8 @@ func (g *storeGroup) withStore() func(*bench) {
 
 func (g *storeGroup) at() int { return int(g.primary.Load()) }
 
-const promote = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FAILOVER"
+const promote = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; " +
+	"ALTER AVAILABILITY GROUP [ag1] FAILOVER"
 
 // losePrimary kills the server of replica 0 and promotes replica 1, which must succeed at the first attempt.
 func (g *storeGroup) losePrimary() {
@@ -120,7 +130,9 @@ func (g *storeGroup) losePrimary() {
 
 func (g *storeGroup) follow(i int) {
 	g.t.Helper()
-	g.works("following the primary", func() error { return g.try(i, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") })
+	g.works("following the primary", func() error {
+		return g.try(i, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)")
+	})
 }
 
 func (g *storeGroup) bringBack(i int) {
@@ -149,7 +161,8 @@ func (g *storeGroup) values(i int, name string) (all []int) {
 // writePause is the time between two commits of the client of write.
 const writePause = 50 * time.Millisecond
 
-// write starts a client with the rights of sysadmin, which no access mode keeps out. stop returns what was acknowledged.
+// write starts a client with the rights of sysadmin, which no access mode keeps out. stop returns what
+// was acknowledged.
 func (g *storeGroup) write(name string) (stop func() []int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var acknowledged []int
@@ -170,7 +183,8 @@ func (g *storeGroup) write(name string) (stop func() []int) {
 	return stop
 }
 
-// replacement is one of the database orders, back to when it had the row 1 and not yet the row 2. The test is its controller.
+// replacement is one of the database orders, back to when it had the row 1 and not yet the row 2. The
+// test is its controller.
 type replacement struct {
 	*storeGroup
 	task ag.ReplaceTask
@@ -192,7 +206,8 @@ func replacementOn(g *storeGroup, outside bool) *replacement {
 	if a := r.declare(0, ag.DatabaseTask{Name: "orders", Outside: outside}); a.State != ag.TaskDone {
 		t.Fatal(a.Error)
 	}
-	r.run(0, tsql.SetRecoveryFull("orders"), "CREATE TABLE orders.dbo.t (v int)", "CREATE LOGIN web WITH PASSWORD = 'Secret-1234'", tsql.OwnDatabase("orders", "web"))
+	r.run(0, tsql.SetRecoveryFull("orders"), "CREATE TABLE orders.dbo.t (v int)",
+		"CREATE LOGIN web WITH PASSWORD = 'Secret-1234'", tsql.OwnDatabase("orders", "web"))
 	r.works("a full backup", func() error {
 		_, err := r.managers[0].backups.BackUp(t.Context(), "orders", chain.Full, false)
 		return err
@@ -204,7 +219,12 @@ func replacementOn(g *storeGroup, outside bool) *replacement {
 	if err != nil || plan.Replaces == nil || plan.Replaces.InGroup == outside {
 		t.Fatalf("%+v, %v", plan, err)
 	}
-	r.task = ag.ReplaceTask{Identity: "r1", Source: backup.Source{Database: "orders", At: at}, Live: *plan.Replaces, At: time.Now()}
+	r.task = ag.ReplaceTask{
+		Identity: "r1",
+		Source:   backup.Source{Database: "orders", At: at},
+		Live:     *plan.Replaces,
+		At:       time.Now(),
+	}
 	for i := range r.managers {
 		r.restart(i)
 		t.Cleanup(func() { r.stops[i]() })
@@ -240,7 +260,13 @@ func (r *replacement) drive(stop func(ag.TaskAnswer) bool) (a ag.TaskAnswer) {
 	step := ""
 	r.until("the replacement gets further", func() bool {
 		m := r.managers[r.at()]
-		a, _ = handler{m}.Task(r.t.Context(), ag.Task{ID: "r", Kind: ag.TaskReplace, AGUID: m.Config.UID, Epoch: r.epoch(), Replace: &r.task})
+		a, _ = handler{m}.Task(r.t.Context(), ag.Task{
+			ID:      "r",
+			Kind:    ag.TaskReplace,
+			AGUID:   m.Config.UID,
+			Epoch:   r.epoch(),
+			Replace: &r.task,
+		})
 		if a.Step != step {
 			step = a.Step
 			r.t.Log(m.Identity.Pod, step)
@@ -260,7 +286,8 @@ func needs(stage ag.ReplaceStage) func(ag.TaskAnswer) bool {
 	return func(a ag.TaskAnswer) bool { return a.Replace != nil && a.Replace.Needs == stage }
 }
 
-// cut drives until the batch with a text is sent. Only some statements reach the server instead, and the batch then keeps failing.
+// cut drives until the batch with a text is sent. Only some statements reach the server instead, and the
+// batch then keeps failing.
 func (r *replacement) cut(text string, instead ...string) {
 	r.t.Helper()
 	var reached atomic.Bool
@@ -288,7 +315,8 @@ func (r *replacement) databases(i int) (names []string) {
 	return names
 }
 
-// succeeds drives to the end, and checks that each acknowledged row is in the old database, on replica 0, or in the new one.
+// succeeds drives to the end, and checks that each acknowledged row is in the old database, on replica 0,
+// or in the new one.
 func (r *replacement) succeeds(stop func() []int) {
 	r.t.Helper()
 	if a := r.drive(nil); a.State != ag.TaskDone || a.Replace.Canceled {
@@ -299,7 +327,8 @@ func (r *replacement) succeeds(stop func() []int) {
 	if !slices.Contains(now, 1) || slices.Contains(now, 2) {
 		r.t.Errorf("the new database has %v", now)
 	}
-	if got := r.ask(r.at(), "SELECT MAX(name) FROM sys.databases WHERE database_id > 4 AND is_broker_enabled = 1"); got != "orders" {
+	if got := r.ask(r.at(),
+		"SELECT MAX(name) FROM sys.databases WHERE database_id > 4 AND is_broker_enabled = 1"); got != "orders" {
 		r.t.Errorf("Service Broker is on in %q", got)
 	}
 	if r.cluster.Nodes[0].Server() == nil {
@@ -325,7 +354,12 @@ func (r *replacement) hadAt(at time.Time) []int {
 	name := fmt.Sprint("at", at.UnixMilli())
 	var a ag.TaskAnswer
 	r.until("the restore ends", func() bool {
-		a = r.managers[r.at()].restorer.Ask(ag.RestoreTask{Identity: name, Name: name, Outcome: ag.RestoreBeside, Source: backup.Source{Database: "orders", At: at}})
+		a = r.managers[r.at()].restorer.Ask(ag.RestoreTask{
+			Identity: name,
+			Name:     name,
+			Outcome:  ag.RestoreBeside,
+			Source:   backup.Source{Database: "orders", At: at},
+		})
 		return a.State != ag.TaskRunning
 	})
 	if a.State != ag.TaskDone {
@@ -364,11 +398,17 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 		if owner := r.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = 'orders'"); owner != "web" {
 			t.Errorf("it belongs to %s", owner)
 		}
-		if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) || len(got.Running) > 0 {
+		if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) ||
+			len(got.Running) > 0 {
 			t.Errorf("left alone: %+v", got)
 		}
 		last := r.insert(5)
-		for at, want := range map[time.Time][]int{r.withBoth: {1, 2}, beforeSwap: {1, 2, 3}, opened: {1, 4}, last: {1, 4, 5}} {
+		for at, want := range map[time.Time][]int{
+			r.withBoth: {1, 2},
+			beforeSwap: {1, 2, 3},
+			opened:     {1, 4},
+			last:       {1, 4, 5},
+		} {
 			if _, err := r.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
 				t.Fatal(err)
 			}
@@ -394,8 +434,11 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 func TestReplace_OutsideAGroup(t *testing.T) {
 	t.Parallel()
 	for name, start := range map[string]func(*testing.T) *storeGroup{
-		"instance":         startStoreInstance,
-		"beside the group": func(t *testing.T) *storeGroup { long.Only(t, "starts a group"); return startStoreGroup(t, 1) },
+		"instance": startStoreInstance,
+		"beside the group": func(t *testing.T) *storeGroup {
+			long.Only(t, "starts a group")
+			return startStoreGroup(t, 1)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -403,7 +446,8 @@ func TestReplace_OutsideAGroup(t *testing.T) {
 				r := replacementOn(start(t), true)
 				r.succeeds(r.write("orders"))
 				last := r.insert(3)
-				if before, after := r.hadAt(r.withBoth), r.hadAt(last); !slices.Equal(before, []int{1, 2}) || !slices.Equal(after, []int{1, 3}) {
+				if before, after := r.hadAt(r.withBoth), r.hadAt(last); !slices.Equal(before, []int{1, 2}) ||
+					!slices.Equal(after, []int{1, 3}) {
 					t.Errorf("restored %v and %v", before, after)
 				}
 			})
@@ -428,7 +472,8 @@ func TestReplace_ChangesNothingBeforeTheSwap(t *testing.T) {
 				t.Errorf("%s: %+v", name, a)
 			}
 			r.synchronized(0)
-			if got, rows := r.databases(0), r.values(0, "orders"); !slices.Equal(got, []string{"orders"}) || !slices.Equal(rows, []int{1, 2}) {
+			if got, rows := r.databases(0), r.values(0, "orders"); !slices.Equal(got, []string{"orders"}) ||
+				!slices.Equal(rows, []int{1, 2}) {
 				t.Errorf("%s: databases %v, rows %v", name, got, rows)
 			}
 		}
@@ -441,15 +486,28 @@ var interruptions = []struct {
 	swapped bool
 	reach   func(*replacement)
 }{
-	{name: "restoring", swapped: false, reach: func(r *replacement) { r.drive(func(a ag.TaskAnswer) bool { return a.Restore != nil }) }},
+	{
+		name:    "restoring",
+		swapped: false,
+		reach:   func(r *replacement) { r.drive(func(a ag.TaskAnswer) bool { return a.Restore != nil }) },
+	},
 	{name: "restored", swapped: false, reach: func(r *replacement) { r.cut("SET RECOVERY FULL") }},
 	{name: "prepared", swapped: false, reach: func(r *replacement) { r.drive(needs(ag.ReplaceSwap)) }},
 	{name: "swap lost", swapped: false, reach: func(r *replacement) { r.cut("MODIFY NAME") }},
-	{name: "removed", swapped: true, reach: func(r *replacement) { r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders")) }},
-	{name: "old renamed", swapped: true, reach: func(r *replacement) {
-		r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders"),
-			"USE orders; ALTER DATABASE orders SET SINGLE_USER WITH ROLLBACK IMMEDIATE; ALTER DATABASE orders MODIFY NAME = "+r.task.KeptName())
-	}},
+	{
+		name:    "removed",
+		swapped: true,
+		reach:   func(r *replacement) { r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders")) },
+	},
+	{
+		name:    "old renamed",
+		swapped: true,
+		reach: func(r *replacement) {
+			r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders"),
+				"USE orders; ALTER DATABASE orders SET SINGLE_USER WITH ROLLBACK IMMEDIATE; "+
+					"ALTER DATABASE orders MODIFY NAME = "+r.task.KeptName())
+		},
+	},
 	{name: "swapped", swapped: true, reach: func(r *replacement) { r.drive(needs(ag.ReplaceOpen)) }},
 }
 
@@ -484,14 +542,19 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := startReplacement(t, 3, false)
 				stop := r.write("orders")
-				if x.name == "restoring" { // That begins with a log backup. One that is lost with the primary makes the next one refuse.
+				// That begins with a log backup. One that is lost with the primary makes the next one refuse.
+				if x.name == "restoring" {
 					if _, err := r.managers[0].backups.BackUp(t.Context(), "orders", chain.Log, false); err != nil {
 						t.Fatal(err)
 					}
 				}
 				backedUp := time.Now()
-				if !x.swapped { // A new primary dates its term back, and backups from after that date do not count until it has taken one.
-					r.until("the backups are old enough", func() bool { return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second })
+				// A new primary dates its term back, and backups from after that date do not count until
+				// it has taken one.
+				if !x.swapped {
+					r.until("the backups are old enough", func() bool {
+						return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second
+					})
 				}
 				x.reach(r)
 				r.losePrimary()
@@ -526,12 +589,16 @@ func TestReplace_ADatabaseThatMayHaveCommitsIsNotRestoredAgain(t *testing.T) {
 		r := startReplacement(t, 3, false)
 		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "INSERT INTO orders.dbo.t VALUES (3)")
 		r.losePrimary()
-		if a := r.drive(nil); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "not restored again") || len(r.databases(1)) > 0 {
+		if a := r.drive(nil); a.State != ag.TaskFailed ||
+			!strings.Contains(a.Error.Message, "not restored again") ||
+			len(r.databases(1)) > 0 {
 			t.Errorf("got %+v, %v", a, a.Error)
 		}
 		r.bringBack(0)
 		r.restart(0)
-		r.until("the former primary has ended", func() bool { return !r.managers[0].Objects.Get().Replacements[0].Ended.IsZero() })
+		r.until("the former primary has ended", func() bool {
+			return !r.managers[0].Objects.Get().Replacements[0].Ended.IsZero()
+		})
 		if got := r.values(0, "orders"); !slices.Equal(got, []int{1, 3}) {
 			t.Errorf("the former primary has %v", got)
 		}
@@ -543,7 +610,8 @@ func TestReplace_TheNextPrimaryFinishesOneThatHasJoined(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := startReplacement(t, 3, false)
-		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "ALTER DATABASE orders SET ENABLE_BROKER", tsql.AddDatabase("ag1", "orders"))
+		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE",
+			"ALTER DATABASE orders SET ENABLE_BROKER", tsql.AddDatabase("ag1", "orders"))
 		r.synchronized(0)
 		r.insert(3)
 		r.losePrimary()
@@ -561,7 +629,9 @@ func TestReplace_NoReplicaIsPromotedWhileItIsSeeded(t *testing.T) {
 		r := startReplacement(t, 3, false)
 		r.run(0, "EXEC mssqlsim.fault @kind = N'seedstall', @on = N'1'")
 		r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "cannot fail over") })
-		r.works("a write without the secondaries", func() error { return r.try(0, "INSERT INTO orders.dbo.t VALUES (3)") })
+		r.works("a write without the secondaries", func() error {
+			return r.try(0, "INSERT INTO orders.dbo.t VALUES (3)")
+		})
 		r.cluster.Nodes[0].Kill()
 		if err := r.try(1, promote); err == nil || !mssql.AsError(err).Has(41142) {
 			t.Errorf("the promotion of a replica without the database: %v", err)

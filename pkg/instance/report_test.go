@@ -35,7 +35,11 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > monitor.CopiesFresh.Seconds() {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
-		if r.Role != ag.RolePrimary || !r.Holder || r.Epoch != 5 || r.RequiredToCommit == nil || *r.RequiredToCommit != 1 {
+		if r.Role != ag.RolePrimary ||
+			!r.Holder ||
+			r.Epoch != 5 ||
+			r.RequiredToCommit == nil ||
+			*r.RequiredToCommit != 1 {
 			t.Errorf("got %+v", r)
 		}
 		if lag, known := r.Lag("ag1-1"); known {
@@ -49,10 +53,22 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		seven := int64(7)
 		none := int64(0)
 		want := []managerapi.Copy{{
-			Replica: "ag1-1", Database: "db", Sync: ag.SyncSynchronizing, Suspended: true, SuspendReason: "SUSPEND_FROM_USER",
-			SendQueue: &three, RedoQueue: &two, LogReuse: "AVAILABILITY_REPLICA",
+			Replica:       "ag1-1",
+			Database:      "db",
+			Sync:          ag.SyncSynchronizing,
+			Suspended:     true,
+			SuspendReason: "SUSPEND_FROM_USER",
+			SendQueue:     &three,
+			RedoQueue:     &two,
+			LogReuse:      "AVAILABILITY_REPLICA",
 		}, {
-			Replica: "ag1-1", Database: "logs", Sync: ag.SyncSynchronizing, SendQueue: &none, RedoQueue: &none, LagSeconds: &seven, LogReuse: "NOTHING",
+			Replica:    "ag1-1",
+			Database:   "logs",
+			Sync:       ag.SyncSynchronizing,
+			SendQueue:  &none,
+			RedoQueue:  &none,
+			LagSeconds: &seven,
+			LogReuse:   "NOTHING",
 		}}
 		if diff := cmp.Diff(want, r.CopiesOf("ag1-1")); diff != "" {
 			t.Error(diff)
@@ -60,7 +76,10 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		if c := r.CopiesOf("ag1-2")[0]; c.SendQueue != nil || c.RedoQueue != nil || c.LagSeconds != nil {
 			t.Errorf("a value that was not measured has a number: %+v", c)
 		}
-		if len(r.Seeding) != 1 || r.Seeding[0].Attempts != 2 || r.Seeding[0].TransferredBytes == nil || *r.Seeding[0].TransferredBytes != 610 {
+		if len(r.Seeding) != 1 ||
+			r.Seeding[0].Attempts != 2 ||
+			r.Seeding[0].TransferredBytes == nil ||
+			*r.Seeding[0].TransferredBytes != 610 {
 			t.Errorf("seeding: %+v", r.Seeding)
 		}
 	})

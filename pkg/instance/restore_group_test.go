@@ -22,11 +22,19 @@ import (
 func restoreGroup(t *testing.T) *databaseGroup {
 	t.Helper()
 	remote := spool.InProcess(storetest.New())
-	policy := &backup.Policy{Mode: backup.ModeManaged, Archive: "ag1-k3v9x2", Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30}
+	policy := &backup.Policy{
+		Mode:               backup.ModeManaged,
+		Archive:            "ag1-k3v9x2",
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      30,
+	}
 	g := startDatabaseGroup(t, 2, true, func(b *bench) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
-			Disk: spool.OnDataVolume(b.m.Options), Policy: func() *backup.Policy { return policy },
+			Disk:        spool.OnDataVolume(b.m.Options),
+			Policy:      func() *backup.Policy { return policy },
 			Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
 			Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return remote, nil },
 		}
@@ -44,9 +52,18 @@ func restoreGroup(t *testing.T) *databaseGroup {
 // restore brings the latest state of a database back on the primary, and returns its number of rows.
 func (g *databaseGroup) restore(source, name string, outcome ag.RestoreOutcome) string {
 	g.t.Helper()
-	t := ag.Task{ID: name, Kind: ag.TaskRestore, AGUID: g.managers[0].Config.UID, Epoch: g.epoch(), Restore: &ag.RestoreTask{
-		Identity: name, Name: name, Outcome: outcome, Source: backup.Source{Database: source},
-	}}
+	t := ag.Task{
+		ID:    name,
+		Kind:  ag.TaskRestore,
+		AGUID: g.managers[0].Config.UID,
+		Epoch: g.epoch(),
+		Restore: &ag.RestoreTask{
+			Identity: name,
+			Name:     name,
+			Outcome:  outcome,
+			Source:   backup.Source{Database: source},
+		},
+	}
 	var a ag.TaskAnswer
 	g.until("the restore ends", func() bool {
 		a, _ = handler{g.managers[0]}.Task(g.t.Context(), t)
@@ -100,7 +117,9 @@ func TestRestore_ADroppedDatabaseComesBackAndIsProtectedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := restoreGroup(t)
 		g.run(0, "ALTER DATABASE orders SET TRUSTWORTHY ON")
-		g.until("the settings are recorded", func() bool { return g.managers[0].databases.Record().Databases[0].Trustworthy })
+		g.until("the settings are recorded", func() bool {
+			return g.managers[0].databases.Record().Databases[0].Trustworthy
+		})
 		if _, err := g.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
 			t.Fatal(err)
 		}
@@ -134,10 +153,14 @@ func TestRestore_ACopyIsLeftAloneUntilAPersonAddsIt(t *testing.T) {
 		if rows := g.restore("orders", "copy", ag.RestoreBeside); rows != "1" {
 			t.Errorf("it has %s rows, so the log was not backed up first", rows)
 		}
-		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone || !a.Beside || !slices.Equal(g.managers[0].status().Restores.Beside, []string{"copy"}) {
+		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone ||
+			!a.Beside ||
+			!slices.Equal(g.managers[0].status().Restores.Beside, []string{"copy"}) {
 			t.Errorf("got %+v, and the status %+v", a, g.managers[0].status().Restores)
 		}
-		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone || a.Beside || g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
+		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone ||
+			a.Beside ||
+			g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
 			t.Fatalf("got %+v, %v", a, a.Error)
 		}
 		g.protected("copy", "2")

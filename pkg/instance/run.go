@@ -38,15 +38,16 @@ const (
 	lockEvery    = 200 * time.Millisecond
 )
 
-// Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's exit code for the
-// error.
+// Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's
+// exit code for the error.
 func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStreams) error {
-	// The renewals share the container's CPU with sqlservr and must not wait for each other. More threads, one for each core
-	// of a large node, only wake each other.
+	// The renewals share the container's CPU with sqlservr and must not wait for each other. More threads, one for each
+	// core of a large node, only wake each other.
 	runtime.GOMAXPROCS(2)
 	// Ignore cancellation: a context that SIGTERM cancels must not interrupt the switchover before a stop.
 	ctx = context.WithoutCancel(ctx)
-	log := slog.New(slog.NewJSONHandler(streams.ErrOut, &slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
+	log := slog.New(slog.NewJSONHandler(streams.ErrOut,
+		&slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
 	// The group may write what this process and sqlservr create, so that a pod with another user ID can use the volume.
 	syscall.Umask(0o002)
 	cfg, err := config.Load(o.ConfigFile)
@@ -61,7 +62,9 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
 	signals := make(chan os.Signal, 16)
-	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2)
+	signal.Notify(
+		signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2,
+	)
 	defer signal.Stop(signals)
 	m, err := newManager(ctx, o, cfg, id, log.With("replica", id.Pod))
 	if err != nil {
@@ -96,7 +99,13 @@ func asFile(w io.Writer, otherwise *os.File) *os.File {
 }
 
 // newManager prepares the volume and takes its lock.
-func newManager(ctx context.Context, o config.Options, cfg config.Config, id config.Identity, log *slog.Logger) (*manager, error) {
+func newManager(
+	ctx context.Context,
+	o config.Options,
+	cfg config.Config,
+	id config.Identity,
+	log *slog.Logger,
+) (*manager, error) {
 	if err := volume.Check(o); err != nil {
 		return nil, err
 	}
@@ -123,9 +132,18 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
 		server.DialDAC = server.Loopback(o.AdminPort)
 	}
-	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&local.CachingDialer{}).Dial, Kept: &managerapi.Kept{}}
+	client := &managerapi.Client{
+		Credentials: o.Credentials(),
+		Dial:        (&local.CachingDialer{}).Dial,
+		Kept:        &managerapi.Kept{},
+	}
 	server.Peers = client
-	out := outside{reach: reach.ConnectTCP, lists: &managerapi.Follower{Client: client}, removeFile: os.Remove, glanced: true}
+	out := outside{
+		reach:      reach.ConnectTCP,
+		lists:      &managerapi.Follower{Client: client},
+		removeFile: os.Remove,
+		glanced:    true,
+	}
 	reaper := sqlservr.NewReaper()
 	reaper.Until = server.Until
 	if err := reaper.RelaxTimers(); err != nil {
@@ -143,7 +161,8 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	m := assemble(server, files.State, firstState(server, files.State), out)
 	environ, ignored := sqlservr.WithEnvFrom(os.Environ())
 	if len(ignored) > 0 {
-		log.Info("Variables of envFrom are ignored, because the operator or additionalEnvVars sets them", "names", ignored)
+		log.Info("Variables of envFrom are ignored, because the operator or additionalEnvVars sets them",
+			"names", ignored)
 	}
 	m.reaper = reaper
 	m.transfers = transfers
@@ -188,14 +207,16 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	}
 	managers, err := listener.Listen(ctx, "tcp", m.Options.ManagerAddress)
 	if err != nil {
-		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w", errors.Join(err, probes.Close()))
+		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w",
+			errors.Join(err, probes.Close()))
 	}
 	loops, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer m.transfers.Close()
 	defer wg.Wait()
 	defer stop()
-	m.Log.Info("Instance manager was started", "nonce", m.Run.Nonce, "podUID", m.Run.PodUID, "run", m.stateFile.Get().Runs,
+	m.Log.Info("Instance manager was started",
+		"nonce", m.Run.Nonce, "podUID", m.Run.PodUID, "run", m.stateFile.Get().Runs,
 		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
 	wg.Go(func() { m.reaper.Collect(loops) })
@@ -206,7 +227,10 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	})
 	wg.Go(func() {
 		s := &managerapi.Server{
-			Handler: handler{m}, Credentials: m.Options.Credentials(), Replicas: m.Config.ReplicaNames(), Log: m.Log,
+			Handler:     handler{m},
+			Credentials: m.Options.Credentials(),
+			Replicas:    m.Config.ReplicaNames(),
+			Log:         m.Log,
 		}
 		if err := s.Serve(loops, managers); err != nil {
 			m.Log.Error("The operator and other instance managers are no longer served", "err", err.Error())

@@ -57,10 +57,16 @@ func scrapeController(t *testing.T) monitoring.Metrics {
 	status := &v1alpha1.SQLServerAvailabilityGroupStatus{PrimaryReplica: "ag1-0"}
 	status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	status.Certificates = &v1alpha1.CertificatesStatus{Expiries: []v1alpha1.CertificateExpiry{{Expires: now}}}
-	m.Observe(metrics.Pass{Group: key, Status: status, Report: &agops.Report{Memory: ag.Memory{History: []ag.RoleChange{{CompletedAt: now.Time}}}}})
+	m.Observe(metrics.Pass{
+		Group:  key,
+		Status: status,
+		Report: &agops.Report{Memory: ag.Memory{History: []ag.RoleChange{{CompletedAt: now.Time}}}},
+	})
 	m.ObserveInstance(key, status.Conditions)
 	m.ObserveBackups("", key, new(false))
-	m.ObserveRestoreTests("", key, &v1alpha1.RestoreTestStatus{Last: &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSucceeded, CompletedAt: now}}, time.Hour)
+	m.ObserveRestoreTests("", key, &v1alpha1.RestoreTestStatus{
+		Last: &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSucceeded, CompletedAt: now},
+	}, time.Hour)
 	return scrape(t, registry)
 }
 
@@ -71,15 +77,27 @@ func startScraped(t *testing.T) *manager {
 	g.declared(0, "orders")
 	g.synchronized(0)
 	m, bucket := g.managers[0], storetest.New()
-	policy := backup.Policy{Mode: backup.ModeManaged, Archive: "ag1-test01", Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 1}
+	policy := backup.Policy{
+		Mode:               backup.ModeManaged,
+		Archive:            "ag1-test01",
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      1,
+	}
 	m.site.Ports = spool.Ports{
-		Disk: spool.Directory(t.TempDir()), Policy: func() *backup.Policy { return &policy },
+		Disk:        spool.Directory(t.TempDir()),
+		Policy:      func() *backup.Policy { return &policy },
 		Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
-		Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return spool.InProcess(bucket), nil },
+		Connect: func(backup.Location, backup.Credentials) (spool.Remote, error) {
+			return spool.InProcess(bucket), nil
+		},
 	}
 	var loops sync.WaitGroup
 	t.Cleanup(loops.Wait)
-	for _, loop := range []func(context.Context){m.backups.Rounds, m.stats.Rounds, m.meter.Rounds, m.monitor.QueueRounds} {
+	for _, loop := range []func(context.Context){
+		m.backups.Rounds, m.stats.Rounds, m.meter.Rounds, m.monitor.QueueRounds,
+	} {
 		loops.Go(func() { loop(t.Context()) })
 	}
 	// A request for the report reads the queues at once.
@@ -93,12 +111,15 @@ func TestScrape_HasEveryMetricAndLabelOfAlertsAndPanels(t *testing.T) {
 		registry := startScraped(t).monitor.Registry
 		// Prometheus, the kubelet and controller-runtime export these. TestSeePrometheus sees all but the kubelet's.
 		all := monitoring.Metrics{
-			"up": nil, "leader_election_master_status": nil,
-			"kubelet_volume_stats_available_bytes": {"persistentvolumeclaim"}, "kubelet_volume_stats_capacity_bytes": {"persistentvolumeclaim"},
+			"up":                                   nil,
+			"leader_election_master_status":        nil,
+			"kubelet_volume_stats_available_bytes": {"persistentvolumeclaim"},
+			"kubelet_volume_stats_capacity_bytes":  {"persistentvolumeclaim"},
 		}
 		// A healthy group declares these, and has no series.
 		for fact := range released.Metrics(registry) {
-			if name, label, _ := strings.Cut(fact, " label "); name == "mssql_standby_synced_timestamp_seconds" || name == "mssql_backup_failures_total" {
+			if name, label, _ := strings.Cut(fact, " label "); name == "mssql_standby_synced_timestamp_seconds" ||
+				name == "mssql_backup_failures_total" {
 				all[name] = append(all[name], label)
 			}
 		}

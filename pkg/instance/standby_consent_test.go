@@ -28,8 +28,14 @@ func startPairWithoutHR(t *testing.T, excluded, listed []string) *pair {
 	}
 
 	policy := &backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never,
-		LogIntervalSeconds: 3600, RetentionDays: 30, Recipient: key.Recipient().String(), Excluded: excluded,
+		Mode:               backup.ModeManaged,
+		Archive:            lostArchive,
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      30,
+		Recipient:          key.Recipient().String(),
+		Excluded:           excluded,
 	}
 	p := &pair{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
 	p.create("orders")
@@ -37,8 +43,10 @@ func startPairWithoutHR(t *testing.T, excluded, listed []string) *pair {
 	p.save()
 
 	p.task = ag.RecoverTask{
-		Step: ag.RecoverRestore, Key: ag.Password(key.String()), Store: &backup.Credentials{},
-		From: backup.Recovery{Archive: lostArchive, Follow: true, Databases: listed},
+		Step:  ag.RecoverRestore,
+		Key:   ag.Password(key.String()),
+		Store: &backup.Credentials{},
+		From:  backup.Recovery{Archive: lostArchive, Follow: true, Databases: listed},
 	}
 	p.standby = startNewServers(t, p.source.store, 1, nil)
 	p.until("the standby follows", func(r backup.RecoveryReport) bool {

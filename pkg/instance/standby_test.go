@@ -38,17 +38,29 @@ func startPair(t *testing.T, databases ...string) *pair {
 	t.Helper()
 	key, _ := age.GenerateX25519Identity()
 	policy := &backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30,
-		Recipient: key.Recipient().String(),
+		Mode:               backup.ModeManaged,
+		Archive:            lostArchive,
+		Full:               backup.Never,
+		Differential:       backup.Never,
+		LogIntervalSeconds: 3600,
+		RetentionDays:      30,
+		Recipient:          key.Recipient().String(),
 	}
 	p := &pair{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
-	p.task = ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Archive: lostArchive, Follow: true}, Key: ag.Password(key.String()), Store: &backup.Credentials{}}
+	p.task = ag.RecoverTask{
+		Step:  ag.RecoverRestore,
+		From:  backup.Recovery{Archive: lostArchive, Follow: true},
+		Key:   ag.Password(key.String()),
+		Store: &backup.Credentials{},
+	}
 	for _, name := range databases {
 		p.create(name)
 	}
 	p.save()
 	p.standby = startNewServers(t, p.source.store, 1, nil)
-	p.until("the standby follows", func(r backup.RecoveryReport) bool { return r.Standby.State == backup.StandbyFollowing })
+	p.until("the standby follows", func(r backup.RecoveryReport) bool {
+		return r.Standby.State == backup.StandbyFollowing
+	})
 	return p
 }
 
@@ -111,9 +123,10 @@ func (p *pair) open(c backup.Cutover) backup.RecoveryReport {
 
 func reaches(set chain.Set) func(backup.RecoveryReport) bool {
 	return func(r backup.RecoveryReport) bool {
-		return r.Standby.State == backup.StandbyFollowing && slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool {
-			return d.Name == set.Database && !d.Until.Before(set.Reach().Truncate(1e6))
-		})
+		return r.Standby.State == backup.StandbyFollowing &&
+			slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool {
+				return d.Name == set.Database && !d.Until.Before(set.Reach().Truncate(1e6))
+			})
 	}
 }
 
@@ -123,7 +136,8 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		p := startPair(t, "orders", "old")
-		p.source.run(0, "DROP DATABASE old", "CREATE LOGIN early WITH PASSWORD = N'"+webPassword+"'", "CREATE DATABASE notes", "ALTER DATABASE notes SET RECOVERY SIMPLE", "CREATE TABLE notes.dbo.t (v int)")
+		p.source.run(0, "DROP DATABASE old", "CREATE LOGIN early WITH PASSWORD = N'"+webPassword+"'",
+			"CREATE DATABASE notes", "ALTER DATABASE notes SET RECOVERY SIMPLE", "CREATE TABLE notes.dbo.t (v int)")
 		p.full("notes")
 		p.save()
 		p.standby.run(0, "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'1'")
@@ -133,22 +147,30 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		})
 		p.standby.restart()
 		p.standby.run(0, "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'0'")
-		if r := p.look("the standby has that log", reaches(interrupted)); strings.Contains(strings.Join(r.Notes, "\n"), "started again") {
+		if r := p.look("the standby has that log", reaches(interrupted)); strings.Contains(
+			strings.Join(r.Notes, "\n"), "started again",
+		) {
 			t.Errorf("an interrupted log is no reason to start again: %q", r.Notes)
 		}
 		p.until("the standby has the source's databases", func(r backup.RecoveryReport) bool {
-			return r.Restored == 2 && !slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool { return d.Name == "old" })
+			return r.Restored == 2 &&
+				!slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool { return d.Name == "old" })
 		})
-		if r := p.standby.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}); r.Obstacles[0].Reason != backup.ObstacleVolume {
+		if r := p.standby.recover(0,
+			ag.RecoverTask{Step: ag.RecoverFinish}); r.Obstacles[0].Reason != backup.ObstacleVolume {
 			t.Errorf("without spec.restoreFrom: %+v", r)
 		}
 		p.standby.expect(map[string]string{userDatabases: "2", userDatabases + " AND state_desc = 'RESTORING'": "2"})
-		p.source.run(0, "DROP LOGIN early", "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'", "INSERT INTO notes.dbo.t VALUES (1)")
+		p.source.run(0, "DROP LOGIN early", "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'",
+			"INSERT INTO notes.dbo.t VALUES (1)")
 
 		// A sysadmin writes in a session that is open before the server is closed.
-		c, err := (&mssql.Dialer{Net: p.source.cluster.Nodes[0].Network(), AppName: "shop"}).Dial(t.Context(), fmt.Sprint("127.0.0.1:", p.source.cluster.Nodes[0].Port), mssql.Login{
-			User: "sa", Password: func(context.Context) (string, error) { return simserver.SAPassword, nil }, TLS: &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // loopback
-		})
+		c, err := (&mssql.Dialer{Net: p.source.cluster.Nodes[0].Network(), AppName: "shop"}).Dial(t.Context(),
+			fmt.Sprint("127.0.0.1:", p.source.cluster.Nodes[0].Port), mssql.Login{
+				User:     "sa",
+				Password: func(context.Context) (string, error) { return simserver.SAPassword, nil },
+				TLS:      &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // loopback
+			})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -159,31 +181,43 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		defer cancel()
 		running.Go(func() {
 			defer func() { _ = c.Close() }()
-			for c.Exec(ctx, fmt.Sprintf("WAITFOR DELAY '00:00:00.010'; INSERT INTO orders.dbo.t VALUES (%d)", acknowledged.Load()+1)) == nil {
+			for c.Exec(ctx, fmt.Sprintf("WAITFOR DELAY '00:00:00.010'; INSERT INTO orders.dbo.t VALUES (%d)",
+				acknowledged.Load()+1)) == nil {
 				acknowledged.Add(1)
 			}
 		})
 		p.source.until("rows are written", func() bool { return acknowledged.Load() > 3 })
 
 		p.task.Cutover = &backup.Cutover{ID: "early", Closure: "closure-1"}
-		if r := p.until("the standby has the request", func(r backup.RecoveryReport) bool { return r.Standby.Request == "early" }); r.Standby.Opened {
+		if r := p.until("the standby has the request", func(r backup.RecoveryReport) bool {
+			return r.Standby.Request == "early"
+		}); r.Standby.Opened {
 			t.Fatal("the standby has opened while the source takes writes")
 		}
 		m := p.source.managers[0]
 		running.Go(func() { m.closer.Rounds(ctx) })
-		m.followClosure(map[string]string{v1alpha1.AnnotationClosed: v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}.String()})
+		m.followClosure(map[string]string{
+			v1alpha1.AnnotationClosed: v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}.String(),
+		})
 		if r := p.open(backup.Cutover{Closure: "closure-1"}); r.Standby.Closure != "closure-1" || r.Restored != 2 {
 			t.Errorf("%+v", r)
 		}
 		p.standby.expect(map[string]string{
-			fmt.Sprintf("SELECT COUNT(*) FROM orders.dbo.t WHERE v BETWEEN 1 AND %d", acknowledged.Load()): strconv.FormatInt(acknowledged.Load(), 10),
-			"SELECT COUNT(*) FROM orders.dbo.t": p.source.ask(0, "SELECT COUNT(*) FROM orders.dbo.t"), "SELECT COUNT(*) FROM notes.dbo.t": "1",
+			fmt.Sprintf("SELECT COUNT(*) FROM orders.dbo.t WHERE v BETWEEN 1 AND %d", acknowledged.Load()): strconv.FormatInt(
+				acknowledged.Load(),
+				10,
+			),
+			"SELECT COUNT(*) FROM orders.dbo.t": p.source.ask(0,
+				"SELECT COUNT(*) FROM orders.dbo.t"),
+			"SELECT COUNT(*) FROM notes.dbo.t":                                 "1",
 			"SELECT COUNT(*) FROM sys.server_principals WHERE name = N'early'": "0",
 		})
 		if err := p.standby.application(0, "late", webPassword, "SELECT 1"); err != nil {
 			t.Errorf("the newest login: %v", err)
 		}
-		if next := assemble(m.Server, m.stateFile, firstState(m.Server, m.stateFile), outside{}); !next.closer.InProgress() {
+		if next := assemble(
+			m.Server, m.stateFile, firstState(m.Server, m.stateFile), outside{},
+		); !next.closer.InProgress() {
 			t.Error("the next run of the source's manager starts open")
 		}
 	})
@@ -205,12 +239,16 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		p.write("orders")
 		p.standby.restart()
 		p.until("the standby names the gap", func(r backup.RecoveryReport) bool {
-			return r.Standby.State == backup.StandbyBehind && strings.Contains(r.Standby.Problem, "orders: a log backup is missing") && r.Until.Before(lost.Reach())
+			return r.Standby.State == backup.StandbyBehind &&
+				strings.Contains(r.Standby.Problem, "orders: a log backup is missing") &&
+				r.Until.Before(lost.Reach())
 		})
 		p.full("orders")
 		p.source.run(0, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'")
 		p.save()
-		if r := p.look("the standby has started again", reaches(p.write("orders"))); !strings.Contains(strings.Join(r.Notes, "\n"), "orders started again from a full backup") {
+		if r := p.look("the standby has started again", reaches(p.write("orders"))); !strings.Contains(
+			strings.Join(r.Notes, "\n"), "orders started again from a full backup",
+		) {
 			t.Errorf("the notes do not say so: %q", r.Notes)
 		}
 
@@ -221,12 +259,15 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		}
 		p.task.Cutover = nil
 		p.standby.restart()
-		p.until("the standby misses the store", func(r backup.RecoveryReport) bool { return r.Standby.State == backup.StandbyBehind && r.Restored == 2 })
+		p.until("the standby misses the store", func(r backup.RecoveryReport) bool {
+			return r.Standby.State == backup.StandbyBehind && r.Restored == 2
+		})
 		if r := p.open(backup.Cutover{AllowDataLoss: true, Without: []string{"stock"}}); r.Standby.Closure != "" {
 			t.Errorf("%+v", r.Standby)
 		}
 		p.standby.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "4", userDatabases: "1"})
-		if err := p.standby.application(0, "late", webPassword, "SELECT 1"); err != nil || len(p.source.store.Keys()) > 0 {
+		if err := p.standby.application(0, "late", webPassword, "SELECT 1"); err != nil ||
+			len(p.source.store.Keys()) > 0 {
 			t.Errorf("the login: %v; objects that the standby has written: %q", err, p.source.store.Keys())
 		}
 	})

@@ -29,37 +29,87 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		change func(a *ag.Authority, b *bench)
 		want   lease.StopStep
 	}{
-		{name: "a primary waits for an operation to begin", role: ag.RolePrimary, change: func(*ag.Authority, *bench) {}, want: lease.StopWait},
-		{name: "its numbers are compared after OFFLINE (R20)", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation = op(ag.PhaseDemoting, "ag1-0", "ag1-1")
-		}, want: lease.StopWait},
-		{name: "the target is being promoted", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-1")
-			a.Holder = other
-			a.Epoch = 6
-		}, want: lease.StopWait},
-		{name: "the move was given up and it is promoted again", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-0")
-		}, want: lease.StopWait},
-		{name: "the target is PRIMARY", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation = op(ag.PhasePublishing, "ag1-0", "ag1-1")
-			a.Holder = other
-			a.Epoch = 6
-		}, want: lease.StopServer},
-		{name: "the move is over", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) {
-			a.Holder = other
-			a.Epoch = 6
-		}, want: lease.StopAside},
-		{name: "a secondary does not wait for others' operations", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) {
-			a.Operation = op(ag.PhasePromoting, "ag1-1", "ag1-2")
-			a.Holder = other
-			a.Epoch = 6
-		}, want: lease.StopAside},
-		{name: "hand-over is switched off", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false }, want: lease.StopServer},
-		{name: "the API server is away", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.api.down = true }, want: lease.StopServer},
-		{name: "there is no other synchronous replica", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) {
-			b.m.Config.Replicas = b.m.Config.Replicas[:1]
-		}, want: lease.StopServer},
+		{
+			name:   "a primary waits for an operation to begin",
+			role:   ag.RolePrimary,
+			change: func(*ag.Authority, *bench) {},
+			want:   lease.StopWait,
+		},
+		{
+			name: "its numbers are compared after OFFLINE (R20)",
+			role: ag.RoleResolving,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Operation = op(ag.PhaseDemoting, "ag1-0", "ag1-1")
+			},
+			want: lease.StopWait,
+		},
+		{
+			name: "the target is being promoted",
+			role: ag.RoleResolving,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-1")
+				a.Holder = other
+				a.Epoch = 6
+			},
+			want: lease.StopWait,
+		},
+		{
+			name: "the move was given up and it is promoted again",
+			role: ag.RoleResolving,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-0")
+			},
+			want: lease.StopWait,
+		},
+		{
+			name: "the target is PRIMARY",
+			role: ag.RoleResolving,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Operation = op(ag.PhasePublishing, "ag1-0", "ag1-1")
+				a.Holder = other
+				a.Epoch = 6
+			},
+			want: lease.StopServer,
+		},
+		{
+			name: "the move is over",
+			role: ag.RoleSecondary,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Holder = other
+				a.Epoch = 6
+			},
+			want: lease.StopAside,
+		},
+		{
+			name: "a secondary does not wait for others' operations",
+			role: ag.RoleSecondary,
+			change: func(a *ag.Authority, _ *bench) {
+				a.Operation = op(ag.PhasePromoting, "ag1-1", "ag1-2")
+				a.Holder = other
+				a.Epoch = 6
+			},
+			want: lease.StopAside,
+		},
+		{
+			name:   "hand-over is switched off",
+			role:   ag.RolePrimary,
+			change: func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false },
+			want:   lease.StopServer,
+		},
+		{
+			name:   "the API server is away",
+			role:   ag.RolePrimary,
+			change: func(_ *ag.Authority, b *bench) { b.api.down = true },
+			want:   lease.StopServer,
+		},
+		{
+			name: "there is no other synchronous replica",
+			role: ag.RolePrimary,
+			change: func(_ *ag.Authority, b *bench) {
+				b.m.Config.Replicas = b.m.Config.Replicas[:1]
+			},
+			want: lease.StopServer,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -76,7 +126,9 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				b.peers.task = task.Refused("it is not the primary")
 				b.m.keeper.BeginAside(t.Context())
 				b.run(time.Second)
-				if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Minute, 0, true)); step != lease.StopServer {
+				if step, why := lease.PlanStop(b.m.stopInput(
+					b.clock.Now().Mono-time.Minute, 0, true,
+				)); step != lease.StopServer {
 					t.Errorf("after a minute: %s (%s)", step, why)
 				}
 			})
@@ -92,7 +144,13 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 		inBench(t, func(t *testing.T, b *bench) {
 			b.run(10*time.Second + offset)
 			b.api.change(func(a *ag.Authority) {
-				a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationHandover, Phase: ag.PhaseDemoting, From: "ag1-0", Target: "ag1-1"}
+				a.Operation = &ag.Operation{
+					ID:     "1",
+					Kind:   ag.OperationHandover,
+					Phase:  ag.PhaseDemoting,
+					From:   "ag1-0",
+					Target: "ag1-1",
+				}
 			})
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleResolving })
 			began := b.clock.Now().Mono
@@ -114,18 +172,30 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 		killed  bool
 	}{
 		"a primary": {prepare: func(*bench) {}, killed: true},
-		"a primary whose last operation was not over": {prepare: func(b *bench) {
-			b.api.change(func(a *ag.Authority) {
-				a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationHandover, Phase: ag.PhaseDemoting, From: "ag1-0", Target: "ag1-1"}
-			})
-		}, killed: true},
-		"a secondary": {prepare: func(b *bench) {
-			b.api.change(func(a *ag.Authority) {
-				a.Epoch = 6
-				a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
-			})
-			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
-		}, killed: false},
+		"a primary whose last operation was not over": {
+			prepare: func(b *bench) {
+				b.api.change(func(a *ag.Authority) {
+					a.Operation = &ag.Operation{
+						ID:     "1",
+						Kind:   ag.OperationHandover,
+						Phase:  ag.PhaseDemoting,
+						From:   "ag1-0",
+						Target: "ag1-1",
+					}
+				})
+			},
+			killed: true,
+		},
+		"a secondary": {
+			prepare: func(b *bench) {
+				b.api.change(func(a *ag.Authority) {
+					a.Epoch = 6
+					a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
+				})
+				b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+			},
+			killed: false,
+		},
 		"the only replica": {prepare: func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, killed: false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// newTransfers returns the child process through which backup files travel (B5). It runs this very program, even if its file was
-// replaced, and inherits the variables of the cloud identity and the proxy.
+// newTransfers returns the child process through which backup files travel (B5). It runs this very program, even if its
+// file was replaced, and inherits the variables of the cloud identity and the proxy.
 func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
 	return transfer.NewChild(reaper.Helper([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
 }
@@ -43,7 +43,8 @@ func spoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
 	last := server.Config.Backup
 	var mu sync.Mutex
 	return spool.Ports{
-		Disk: spool.OnDataVolume(server.Options), Credentials: spool.CredentialsIn(server.Options.BackupDir),
+		Disk:        spool.OnDataVolume(server.Options),
+		Credentials: spool.CredentialsIn(server.Options.BackupDir),
 		Policy: func() *backup.Policy {
 			mu.Lock()
 			defer mu.Unlock()

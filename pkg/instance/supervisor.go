@@ -38,7 +38,8 @@ func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error
 // errServeAgain means that sqlservr was stopped on purpose and the instance manager keeps running.
 var errServeAgain = errors.New("serve again")
 
-// serve starts sqlservr once and supervises it until it exits. With errServeAgain, it also returns the fence request, if any.
+// serve starts sqlservr once and supervises it until it exits. With errServeAgain, it also returns the
+// fence request, if any.
 func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOrder, error) {
 	c, err := m.startServer()
 	if err != nil {
@@ -141,7 +142,8 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 		return nil, err
 	}
 	if m.stateFile.Damaged != "" {
-		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; a BACKUP … TO DISK may have overwritten it. "+
+		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; "+
+			"a BACKUP … TO DISK may have overwritten it. "+
 			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.Damaged))
 	}
 	// Discard kill and restart requests that were meant for the previous process.
@@ -163,7 +165,9 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 		})
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
-	m.Log.Info("SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
+	m.Log.Info(
+		"SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems,
+	)
 	return c, nil
 }
 
@@ -180,8 +184,8 @@ func drain[T any](ch <-chan T) {
 // stopTick is how often stop reevaluates its next step.
 const stopTick = 200 * time.Millisecond
 
-// stop stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second SIGTERM
-// cuts short. It then sends SIGTERM, and SIGKILL after the timeout. It returns nil after a clean stop.
+// stop stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second
+// SIGTERM cuts short. It then sends SIGTERM, and SIGKILL after the timeout. It returns nil after a clean stop.
 func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
 	began := m.Clock.Now().Mono
 	var stopping time.Duration
@@ -209,7 +213,8 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 				}
 			}
 		case lease.StopKill:
-			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s", m.Config.StopTimeout.Duration))
+			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s",
+				m.Config.StopTimeout.Duration))
 		case lease.StopExit:
 		}
 		select {
@@ -261,8 +266,8 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 			in.Holder = true
 			in.Server.Role = ag.RolePrimary
 		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
-			// The server has just lost the primary role, and the Lease record is older than that. The next read may show the
-			// operation that caused it.
+			// The server has just lost the primary role, and the Lease record is older than that. The next read may
+			// show the operation that caused it.
 			in.Server.Role = ag.RolePrimary
 		}
 	}
@@ -274,16 +279,16 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 	return in
 }
 
-// needed reports whether an operation in progress, with this replica as its source or target, still needs this server. After
-// the old primary goes offline, its numbers are compared with the target's (R20). Until the target is the primary, the old
-// primary is the complete copy that is promoted again if the target fails.
+// needed reports whether an operation in progress, with this replica as its source or target, still needs this server.
+// After the old primary goes offline, its numbers are compared with the target's (R20). Until the target is the
+// primary, the old primary is the complete copy that is promoted again if the target fails.
 func (m *manager) needed(op *ag.Operation) bool {
 	return op != nil && op.Phase != ag.PhasePublishing &&
 		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
 }
 
-// killPatience is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but the
-// container exits anyway.
+// killPatience is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but
+// the container exits anyway.
 const killPatience = 10 * time.Second
 
 // killServer kills sqlservr, waits up to killPatience for it to exit, and returns why.

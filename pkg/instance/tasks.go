@@ -35,8 +35,10 @@ type taskKind struct {
 }
 
 var initKind = taskKind{
-	needsSpool: true, namesGroup: true, needsLease: func(t ag.Task) bool { return len(t.Init.Scripts) > 0 },
-	ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.scripts.Ask(t) },
+	needsSpool: true,
+	namesGroup: true,
+	needsLease: func(t ag.Task) bool { return len(t.Init.Scripts) > 0 },
+	ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.scripts.Ask(t) },
 }
 
 // taskKinds has a row for each kind of task. Package managerapi has checked that a task has the document of its kind.
@@ -48,14 +50,17 @@ var taskKinds = map[ag.TaskKind]taskKind{
 		},
 	},
 	ag.TaskDatabase: {
-		namesGroup: true, needsLease: func(t ag.Task) bool { return !t.Database.Copy },
+		namesGroup: true,
+		needsLease: func(t ag.Task) bool { return !t.Database.Copy },
 		queued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
 			return m.databaseTask(ctx, *t.Database, progress)
 		},
 	},
-	ag.TaskReconnect: {queued: func(ctx context.Context, m *manager, t ag.Task, _ func(string, int)) (ag.TaskAnswer, error) {
-		return ag.TaskAnswer{}, m.keeper.Reconnect(ctx, *t.Reconnect)
-	}},
+	ag.TaskReconnect: {
+		queued: func(ctx context.Context, m *manager, t ag.Task, _ func(string, int)) (ag.TaskAnswer, error) {
+			return ag.TaskAnswer{}, m.keeper.Reconnect(ctx, *t.Reconnect)
+		},
+	},
 	ag.TaskLogin: {
 		needsLease: func(ag.Task) bool { return true },
 		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskLoginTask(t) },
@@ -77,18 +82,38 @@ var taskKinds = map[ag.TaskKind]taskKind{
 			return task.Finished(ag.TaskAnswer{MasterKey: key}, err)
 		},
 	},
-	ag.TaskObjects:   {ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) }},
-	ag.TaskStepAside: {ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.keeper.LetAside(*t.Aside) }},
-	ag.TaskBackup:    {needsSpool: true, ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.backups.AskTask(t) }},
-	ag.TaskProof:     {needsSpool: true, ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.prover.Ask(t) }},
-	ag.TaskReplace:   {needsSpool: true, ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.replacer.Ask(*t.Replace) }},
-	ag.TaskRecover:   {needsSpool: true, anyEpoch: true, ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.recoverer.Ask(*t.Recover) }},
-	ag.TaskRestore: {needsSpool: true, ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
-		if t.Restore.Import != nil {
-			return m.importer.Ask(*t.Restore)
-		}
-		return m.restorer.Ask(*t.Restore)
-	}},
+	ag.TaskObjects: {
+		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
+	},
+	ag.TaskStepAside: {
+		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.keeper.LetAside(*t.Aside) },
+	},
+	ag.TaskBackup: {
+		needsSpool: true,
+		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.backups.AskTask(t) },
+	},
+	ag.TaskProof: {
+		needsSpool: true,
+		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.prover.Ask(t) },
+	},
+	ag.TaskReplace: {
+		needsSpool: true,
+		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.replacer.Ask(*t.Replace) },
+	},
+	ag.TaskRecover: {
+		needsSpool: true,
+		anyEpoch:   true,
+		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.recoverer.Ask(*t.Recover) },
+	},
+	ag.TaskRestore: {
+		needsSpool: true,
+		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+			if t.Restore.Import != nil {
+				return m.importer.Ask(*t.Restore)
+			}
+			return m.restorer.Ask(*t.Restore)
+		},
+	},
 	ag.TaskCertificate: {ask: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 		return task.Finished(ag.TaskAnswer{}, m.installCertificate(ctx, *t.Certificate))
 	}},
@@ -114,13 +139,15 @@ func (m *manager) refuseTask(t ag.Task) string {
 	s := m.guard.State()
 	switch kind, known := taskKinds[t.Kind]; {
 	case !known || (kind.needsSpool && !m.takesBackups()):
-		return fmt.Sprintf("the instance manager of %s "+advice.TooOldForTask+" %q; restart the replica to update it", m.Identity.Pod, t.Kind)
+		return fmt.Sprintf("the instance manager of %s "+advice.TooOldForTask+" %q; restart the replica to update it",
+			m.Identity.Pod, t.Kind)
 	case t.AGUID != m.Config.UID:
 		return "the task belongs to another resource"
 	case kind.namesGroup && t.Database.Group != m.Config.Group:
 		return fmt.Sprintf("%s is not in group %q", m.Identity.Pod, t.Database.Group)
 	case t.Epoch < s.Persisted.Epoch && !kind.anyEpoch:
-		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d", t.Epoch, m.Identity.Pod, s.Persisted.Epoch)
+		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d",
+			t.Epoch, m.Identity.Pod, s.Persisted.Epoch)
 	case m.HasLease() && kind.needsLease != nil && kind.needsLease(t) && s.GrantedEpoch != t.Epoch:
 		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.Identity.Pod)
 	}
@@ -149,7 +176,11 @@ func (m *manager) installCertificate(ctx context.Context, t ag.CertificateTask) 
 }
 
 // databaseTask carries out a task for one database, unless that is being restored.
-func (m *manager) databaseTask(ctx context.Context, t ag.DatabaseTask, progress func(string, int)) (answer ag.TaskAnswer, err error) {
+func (m *manager) databaseTask(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	progress func(string, int),
+) (answer ag.TaskAnswer, err error) {
 	beside, err := m.restorer.BeforeTask(ctx, t)
 	var scripts *ag.InitReport
 	if err == nil && t.Object {
@@ -159,7 +190,8 @@ func (m *manager) databaseTask(ctx context.Context, t ag.DatabaseTask, progress 
 		answer, err = m.databases.Join(ctx, t, progress)
 	}
 	if t.Keyed {
-		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name) // without a report the operator sends the task that tells the error
+		// without a report the operator sends the task that tells the error
+		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name)
 	}
 	answer.Beside = beside
 	answer.Init = scripts

@@ -58,7 +58,12 @@ func (n *newcomer) Query(_ context.Context, batch string) ([]mssql.Result, error
 			continue
 		}
 		if verb == "JOIN WITH" && time.Now().Before(n.linked) {
-			return nil, &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgJoinFailed, All: []int32{ag.MsgNotConnected, ag.MsgJoinFailed}, Message: "not active"}
+			return nil, &ag.Error{
+				Kind:    ag.ErrMsg,
+				Number:  ag.MsgJoinFailed,
+				All:     []int32{ag.MsgNotConnected, ag.MsgJoinFailed},
+				Message: "not active",
+			}
 		}
 		n.done = append(n.done, verb)
 	}
@@ -66,8 +71,17 @@ func (n *newcomer) Query(_ context.Context, batch string) ([]mssql.Result, error
 }
 
 func joinTask() ag.Task {
-	return ag.Task{ID: "join ag1-0/5", Kind: ag.TaskMember, AGUID: "uid-1", Epoch: 5,
-		Member: &ag.MemberTask{Group: "ag1", External: true, Replica: ag.ConfiguredReplica{Server: "ag1-0", Mode: ag.ModeSynchronous}}}
+	return ag.Task{
+		ID:    "join ag1-0/5",
+		Kind:  ag.TaskMember,
+		AGUID: "uid-1",
+		Epoch: 5,
+		Member: &ag.MemberTask{
+			Group:    "ag1",
+			External: true,
+			Replica:  ag.ConfiguredReplica{Server: "ag1-0", Mode: ag.ModeSynchronous},
+		},
+	}
 }
 
 func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
@@ -123,7 +137,11 @@ func TestTask_JoinsAsSoonAsThePrimaryIsLinked(t *testing.T) {
 		if a := b.ask(joinTask()); a.State != ag.TaskDone || !n.isClosed() {
 			b.t.Fatalf("answered %+v, session closed: %t", a, n.isClosed())
 		}
-		if want := []string{"JOIN WITH", "ALTER AUTHORIZATION", "GRANT CREATE ANY DATABASE"}; !slices.Equal(n.done, want) {
+		if want := []string{
+			"JOIN WITH",
+			"ALTER AUTHORIZATION",
+			"GRANT CREATE ANY DATABASE",
+		}; !slices.Equal(n.done, want) {
 			b.t.Errorf("did %q, want %q", n.done, want)
 		}
 	})
@@ -237,7 +255,15 @@ func (p *primary) Query(_ context.Context, batch string) ([]mssql.Result, error)
 		if p.copied[name] {
 			copies = 1
 		}
-		return []mssql.Result{mssqltest.Table([]string{"secondaries", "synchronized", "copied_bytes", "total_bytes", "grouped"}, []any{int64(1), copies, int64(1), int64(4), p.grouped[name]})}, nil
+		return []mssql.Result{
+			mssqltest.Table([]string{"secondaries", "synchronized", "copied_bytes", "total_bytes", "grouped"}, []any{
+				int64(1),
+				copies,
+				int64(1),
+				int64(4),
+				p.grouped[name],
+			}),
+		}, nil
 	case strings.Contains(batch, "AS log_chain"):
 		r := mssqltest.Table([]string{"name", "state", "recovery_model", "grouped", "log_chain", "of_sa"})
 		if slices.Contains(p.names, name) {
@@ -256,7 +282,13 @@ func (p *primary) Query(_ context.Context, batch string) ([]mssql.Result, error)
 }
 
 func databaseTask(name string) ag.Task {
-	return ag.Task{ID: "add database " + name + "/5", Kind: ag.TaskDatabase, AGUID: "uid-1", Epoch: 5, Database: &ag.DatabaseTask{Group: "ag1", Name: name}}
+	return ag.Task{
+		ID:       "add database " + name + "/5",
+		Kind:     ag.TaskDatabase,
+		AGUID:    "uid-1",
+		Epoch:    5,
+		Database: &ag.DatabaseTask{Group: "ag1", Name: name},
+	}
 }
 
 // Two databases join at a time. However many want to, nobody can be promoted for 30 seconds at most.
@@ -283,7 +315,9 @@ func TestTask_DatabasesJoinTwoAtATimeAndEachQuestionGetsItsAnswer(t *testing.T) 
 				p.without()
 			})
 		}
-		if a := ended["orders"]; a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "taken out again") || !slices.Equal(p.removed, []string{"orders"}) {
+		if a := ended["orders"]; a.State != ag.TaskFailed ||
+			!strings.Contains(a.Error.Message, "taken out again") ||
+			!slices.Equal(p.removed, []string{"orders"}) {
 			b.t.Errorf("without a copy in time: %+v, removed %q", a, p.removed)
 		}
 		for _, name := range []string{"crm", "late"} {

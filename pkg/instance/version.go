@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// checkVersion refuses to start an older major version than has opened the volume. It asks only a changed program for its version.
+// checkVersion refuses to start an older major version than has opened the volume. It asks only a changed
+// program for its version.
 func (m *manager) checkVersion() error {
 	p := volume.Program{Fingerprint: sqlservr.Fingerprint(m.Options.Program)}
 	if last := m.stateFile.Get().Server; p.Fingerprint == last.Fingerprint {
@@ -28,8 +29,8 @@ func (m *manager) checkVersion() error {
 	return m.admit(p)
 }
 
-// admit records the program once its server responds. One that exits before, for example on a processor that it does not
-// support, has upgraded nothing, and the old image must still start.
+// admit records the program once its server responds. One that exits before, for example on a processor that it does
+// not support, has upgraded nothing, and the old image must still start.
 func (m *manager) admit(p volume.Program) error {
 	remedy := ""
 	if m.Config.Group != "" {

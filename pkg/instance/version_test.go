@@ -26,7 +26,9 @@ func TestRun_DoesNotStartAnOlderMajorVersion(t *testing.T) {
 		write(t, filepath.Join(o.StateDir(), volume.StateFileName), `{"server":{"version":"`+opened+`"}}`)
 		r := startRun(t, dir, o, "exit:3", "db-0")
 		if got := r.ended(); got != want || r.out.has("sqlservr: started") == (want == exit.Downgrade) ||
-			r.logs.has("cannot start SQL Server 2022: the volume was upgraded to SQL Server 2025") != (want == exit.Downgrade) {
+			r.logs.has(
+				"cannot start SQL Server 2022: the volume was upgraded to SQL Server 2025",
+			) != (want == exit.Downgrade) {
 			t.Errorf("after %s: exit code %d, want %d", opened, got, want)
 		}
 		if state, err := volume.OpenState(o.StateDir(), "uid-db"); err != nil || state.Get().Server.Version != opened {
@@ -38,7 +40,11 @@ func TestRun_DoesNotStartAnOlderMajorVersion(t *testing.T) {
 func TestProbe_WritesTheVersion(t *testing.T) {
 	t.Parallel()
 	dir, o := prepareRun(t, standalone(t))
-	for program, want := range map[string]string{o.Program: fakeVersion, filepath.Join(dir, "none"): config.NoServer, "/bin/true": ""} {
+	for program, want := range map[string]string{
+		o.Program:                  fakeVersion,
+		filepath.Join(dir, "none"): config.NoServer,
+		"/bin/true":                "",
+	} {
 		file := filepath.Join(t.TempDir(), "message")
 		err := Probe(program, file)
 		if got, _ := os.ReadFile(file); string(got) != want || (err != nil) != (want == "") {

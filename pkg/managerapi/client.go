@@ -22,8 +22,8 @@ type Client struct {
 	Credentials Credentials
 	// Dial connects; nil is a plain TCP dial. The plugin puts a port-forward here.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Kept, if set, keeps the connections of Status, Glance and Databases. Other calls always open a new one, so that a request
-	// with an effect is never sent twice.
+	// Kept, if set, keeps the connections of Status, Glance and Databases. Other calls always open a new one, so that a
+	// request with an effect is never sent twice.
 	Kept *Kept
 }
 

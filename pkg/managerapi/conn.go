@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	// keptLife bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth less, so that
-	// connections which were opened together do not end together.
+	// keptLife bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth less, so
+	// that connections which were opened together do not end together.
 	keptLife = 10 * time.Minute
-	// leastPatience is how long a kept connection may be silent before a new one is tried. On a slow path it gets as long
-	// as its handshake took.
+	// leastPatience is how long a kept connection may be silent before a new one is tried. On a slow path it gets as
+	// long as its handshake took.
 	leastPatience = 100 * time.Millisecond
 )
 
@@ -128,7 +128,13 @@ func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
 	if expiry := c.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(until) {
 		until = expiry
 	}
-	return &conn{tls: c, reader: bufio.NewReaderSize(c, 512), roots: roots, patience: max(leastPatience, time.Since(began)), until: until}
+	return &conn{
+		tls:      c,
+		reader:   bufio.NewReaderSize(c, 512),
+		roots:    roots,
+		patience: max(leastPatience, time.Since(began)),
+		until:    until,
+	}
 }
 
 func (c *conn) usable(now time.Time) bool { return now.Before(c.until) && now.Sub(c.used) < keptIdle }
@@ -147,7 +153,8 @@ func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.
 	}
 	stop := context.AfterFunc(ctx, func() { _ = c.tls.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	request := "GET " + target + " HTTP/1.1\r\nHost: " + peer.Name + "\r\n" + levelHeader + ": " + strconv.Itoa(int(ag.ManagerLevel)) + "\r\n\r\n"
+	request := "GET " + target + " HTTP/1.1\r\nHost: " + peer.Name + "\r\n" + levelHeader + ": " +
+		strconv.Itoa(int(ag.ManagerLevel)) + "\r\n\r\n"
 	if _, err := io.WriteString(c.tls, request); err != nil {
 		return reply{}, err
 	}

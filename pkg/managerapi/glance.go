@@ -21,7 +21,10 @@ const changeParameter = "change"
 // A connection that fails is not replaced: its end is news for the caller. A canceled glance costs no connection.
 func (c *Client) Glance(ctx context.Context, peer Peer, change int64) (ag.Glance, error) {
 	var g ag.Glance
-	err := c.get(ctx, peer, question{target: PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10), held: true}, &g)
+	err := c.get(ctx, peer, question{
+		target: PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
+		held:   true,
+	}, &g)
 	return g, err
 }
 

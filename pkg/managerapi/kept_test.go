@@ -90,13 +90,24 @@ func onLink(t *testing.T, test func(*testing.T, *link)) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAuthority(t)
 		l := &link{
-			t: t, began: time.Now(), accepted: make(chan net.Conn), closed: make(chan struct{}),
-			peer: managerapi.Peer{Name: "ag-0", Address: "pipe", PodUID: "u1"},
+			t:        t,
+			began:    time.Now(),
+			accepted: make(chan net.Conn),
+			closed:   make(chan struct{}),
+			peer:     managerapi.Peer{Name: "ag-0", Address: "pipe", PodUID: "u1"},
 		}
-		l.client = &managerapi.Client{Credentials: a.material(managerapi.ControllerName), Dial: l.dial, Kept: &managerapi.Kept{}}
+		l.client = &managerapi.Client{
+			Credentials: a.material(managerapi.ControllerName),
+			Dial:        l.dial,
+			Kept:        &managerapi.Kept{},
+		}
 		now := func() time.Duration { return time.Since(l.began) }
 		l.counter = managerapi.NewCounter("n1", now)
-		s := &managerapi.Server{Handler: countingManager{counter: l.counter}, Credentials: a.material("ag-0"), Log: slog.New(slog.DiscardHandler)}
+		s := &managerapi.Server{
+			Handler:     countingManager{counter: l.counter},
+			Credentials: a.material("ag-0"),
+			Log:         slog.New(slog.DiscardHandler),
+		}
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { _ = s.Serve(ctx, l) })
@@ -121,7 +132,8 @@ func (l *link) status(reach ag.Reach, took time.Duration, connections int) {
 	began := time.Now()
 	m, err := l.client.Status(ctx, l.peer)
 	if m.Reach != reach || time.Since(began) != took || len(l.pipes) != connections {
-		l.t.Fatalf("got %q (%v) after %s with %d connections, want %q after %s with %d", m.Reach, err, time.Since(began), len(l.pipes), reach, took, connections)
+		l.t.Fatalf("got %q (%v) after %s with %d connections, want %q after %s with %d",
+			m.Reach, err, time.Since(began), len(l.pipes), reach, took, connections)
 	}
 }
 
@@ -177,7 +189,11 @@ func TestKept_DoesNotHideThatNewConnectionsFail(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
 		l.status(ag.ReachOK, 0, 1)
 		l.refusing.Store(true)
-		if _, err := l.client.Seal(t.Context(), l.peer, managerapi.SealRequest{AGUID: "uid-1", Epoch: 8, Version: "1"}); err == nil {
+		if _, err := l.client.Seal(t.Context(), l.peer, managerapi.SealRequest{
+			AGUID:   "uid-1",
+			Epoch:   8,
+			Version: "1",
+		}); err == nil {
 			t.Fatal("a seal was sent on a kept connection")
 		}
 		l.status(ag.ReachRefused, 0, 1)
@@ -242,7 +258,8 @@ func TestGlance_FailsWithItsConnection(t *testing.T) {
 		}
 		l.status(ag.ReachOK, 0, 2)
 		l.pipes[1].silent.Store(true)
-		if _, took, err := l.glance(t.Context(), 1); !errors.Is(err, context.DeadlineExceeded) || took != ag.GlanceTimeout {
+		if _, took, err := l.glance(t.Context(), 1); !errors.Is(err, context.DeadlineExceeded) ||
+			took != ag.GlanceTimeout {
 			t.Errorf("silent: got %v after %s, want a timeout after %s", err, took, ag.GlanceTimeout)
 		}
 	})

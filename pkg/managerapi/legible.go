@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostProblem bounds a text that may be about each of hundreds of databases. An operator of release 0.1.0 takes a manager
-// for silent whose answer is longer than 64 KiB, and a condition has room for 32.
+// mostProblem bounds a text that may be about each of hundreds of databases. An operator of release 0.1.0 takes a
+// manager for silent whose answer is longer than 64 KiB, and a condition has room for 32.
 const mostProblem = 4000
 
 // legible is a status that every release can read.

@@ -14,14 +14,18 @@ import (
 // Release 0.1.0 reads answers of up to 64 KiB.
 func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 	t.Parallel()
-	long := strings.Repeat("run the jobs of change data capture in database Bücher: SQL Server Agent is not running\n", 1000)
+	long := strings.Repeat("run the jobs of change data capture in database Bücher: SQL Server Agent is not running\n",
+		1000)
 	own := ag.Manager{Nonce: "n", Objects: &ag.ServerObjects{Logins: 3, Problem: long}}
 	told := legible(own)
 	text, err := json.Marshal(SealAnswer{Sealed: true, Manager: told})
 	if err != nil || len(text) > 1<<16 {
 		t.Errorf("%d bytes, %v", len(text), err)
 	}
-	if p := told.Objects.Problem; !strings.HasPrefix(p, long[:1000]) || !utf8.ValidString(p) || told.Objects.Logins != 3 || told.Nonce != "n" {
+	if p := told.Objects.Problem; !strings.HasPrefix(p, long[:1000]) ||
+		!utf8.ValidString(p) ||
+		told.Objects.Logins != 3 ||
+		told.Nonce != "n" {
 		t.Errorf("what is told: %+v", told.Objects)
 	}
 	if own.Objects.Problem != long {
@@ -36,10 +40,18 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 	t.Parallel()
 	name := strings.Repeat("<", 128)
 	problem := backup.Problem{Database: name, Message: strings.Repeat(name, 4), Remedy: name}
-	own := ag.Manager{Archive: &backup.Summary{Problems: slices.Repeat([]backup.Problem{problem}, backup.MaxProblems), MoreProblems: 5}}
+	own := ag.Manager{
+		Archive: &backup.Summary{
+			Problems:     slices.Repeat([]backup.Problem{problem}, backup.MaxProblems),
+			MoreProblems: 5,
+		},
+	}
 	told := legible(own).Archive
 	text, err := json.Marshal(told)
-	if n := len(told.Problems); err != nil || len(text) > 20<<10 || n == 0 || n+told.MoreProblems != backup.MaxProblems+5 {
+	if n := len(told.Problems); err != nil ||
+		len(text) > 20<<10 ||
+		n == 0 ||
+		n+told.MoreProblems != backup.MaxProblems+5 {
 		t.Errorf("%d bytes with %d problems and %d more, %v", len(text), n, told.MoreProblems, err)
 	}
 	if len(own.Archive.Problems) != backup.MaxProblems {

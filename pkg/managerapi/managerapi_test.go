@@ -38,9 +38,13 @@ func newAuthority(t *testing.T) *authority {
 	t.Helper()
 	key := newKey(t)
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+		SerialNumber:          big.NewInt(1),
+		Subject:               pkix.Name{CommonName: "ca"},
+		NotBefore:             time.Now().Add(-time.Hour),
+		NotAfter:              time.Now().Add(time.Hour),
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
@@ -66,10 +70,12 @@ func (a *authority) material(name string) managerapi.Material {
 	a.t.Helper()
 	key := newKey(a.t)
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		SerialNumber: big.NewInt(2),
+		Subject:      pkix.Name{CommonName: name},
+		NotBefore:    time.Now().Add(-time.Hour),
+		NotAfter:     time.Now().Add(time.Hour),
+		KeyUsage:     x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
 	if err != nil {
@@ -117,7 +123,13 @@ func (fakeManager) Databases(context.Context) ag.DatabaseRecord {
 }
 
 func (fakeManager) BackupFacts(context.Context) (managerapi.BackupFacts, error) {
-	return managerapi.BackupFacts{Foreign: []managerapi.ForeignBackups{{DatabaseIdentity: ag.DatabaseIdentity{Name: "orders"}, Log: true, Count: 3}}}, nil
+	return managerapi.BackupFacts{
+		Foreign: []managerapi.ForeignBackups{{
+			DatabaseIdentity: ag.DatabaseIdentity{Name: "orders"},
+			Log:              true,
+			Count:            3,
+		}},
+	}, nil
 }
 
 func (fakeManager) Database(_ context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
@@ -134,8 +146,10 @@ func serve(t *testing.T, a *authority) managerapi.Peer {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	s := &managerapi.Server{
-		Handler: fakeManager{}, Credentials: a.material("ag-0"),
-		Replicas: []string{"ag-0", "ag-1"}, Log: slog.New(slog.DiscardHandler),
+		Handler:     fakeManager{},
+		Credentials: a.material("ag-0"),
+		Replicas:    []string{"ag-0", "ag-1"},
+		Log:         slog.New(slog.DiscardHandler),
 	}
 	go func() { done <- s.Serve(ctx, l) }()
 	t.Cleanup(func() {
@@ -170,23 +184,68 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 		call func(*managerapi.Client) error
 		want string // part of the error; empty for success
 	}{
-		{name: "the controller asks for the status", who: a.material(managerapi.ControllerName), call: status, want: ""},
+		{
+			name: "the controller asks for the status",
+			who:  a.material(managerapi.ControllerName),
+			call: status,
+			want: "",
+		},
 		{name: "a replica asks for the status", who: a.material("ag-1"), call: status, want: ""},
-		{name: "a replica that was added after the manager's start asks for the status", who: a.material("ag-2"), call: status, want: ""},
-		{name: "a name that is no replica is refused", who: a.material("ag-x"), call: status, want: "neither the controller nor a replica"},
-		{name: "a replica of another group is refused", who: a.material("ag-1-0"), call: status, want: "neither the controller nor a replica"},
-		{name: "a certificate of another authority is refused", who: stranger.material("ag-1"), call: status, want: "certificate"},
+		{
+			name: "a replica that was added after the manager's start asks for the status",
+			who:  a.material("ag-2"),
+			call: status,
+			want: "",
+		},
+		{
+			name: "a name that is no replica is refused",
+			who:  a.material("ag-x"),
+			call: status,
+			want: "neither the controller nor a replica",
+		},
+		{
+			name: "a replica of another group is refused",
+			who:  a.material("ag-1-0"),
+			call: status,
+			want: "neither the controller nor a replica",
+		},
+		{
+			name: "a certificate of another authority is refused",
+			who:  stranger.material("ag-1"),
+			call: status,
+			want: "certificate",
+		},
 		{name: "the controller seals", who: a.material(managerapi.ControllerName), call: seal, want: ""},
-		{name: "a replica may not seal", who: a.material("ag-1"), call: seal, want: "only kubectl-mssql-controller can stop the support"},
+		{
+			name: "a replica may not seal",
+			who:  a.material("ag-1"),
+			call: seal,
+			want: "only kubectl-mssql-controller can stop the support",
+		},
 		{name: "a holder asks for itself", who: a.material("ag-1"), call: failsafe, want: ""},
-		{name: "a replica may not ask for another", who: a.material("ag-0"), call: failsafe, want: "ag-0 is not allowed to ask for ag-1"},
-		{name: "the handler's error is told", who: a.material("ag-1"), call: func(c *managerapi.Client) error {
-			return c.Tell(ctx, peer, managerapi.Seen{AGUID: "g", Epoch: 1})
-		}, want: "disk full"},
-		{name: "a request without an epoch is refused", who: a.material(managerapi.ControllerName), call: func(c *managerapi.Client) error {
-			_, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: "g", Version: "1"})
-			return err
-		}, want: "epoch is 0; it must be above zero"},
+		{
+			name: "a replica may not ask for another",
+			who:  a.material("ag-0"),
+			call: failsafe,
+			want: "ag-0 is not allowed to ask for ag-1",
+		},
+		{
+			name: "the handler's error is told",
+			who:  a.material("ag-1"),
+			call: func(c *managerapi.Client) error {
+				return c.Tell(ctx, peer, managerapi.Seen{AGUID: "g", Epoch: 1})
+			},
+			want: "disk full",
+		},
+		{
+			name: "a request without an epoch is refused",
+			who:  a.material(managerapi.ControllerName),
+			call: func(c *managerapi.Client) error {
+				_, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: "g", Version: "1"})
+				return err
+			},
+			want: "epoch is 0; it must be above zero",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -206,21 +265,29 @@ func TestTask_IsForTheControllerAlone(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
 	peer := serve(t, a)
-	task := ag.Task{ID: "1", Kind: ag.TaskMember, AGUID: "g", Member: &ag.MemberTask{Group: "ag", Replica: ag.ConfiguredReplica{Server: "ag-0"}}}
+	task := ag.Task{
+		ID:     "1",
+		Kind:   ag.TaskMember,
+		AGUID:  "g",
+		Member: &ag.MemberTask{Group: "ag", Replica: ag.ConfiguredReplica{Server: "ag-0"}},
+	}
 	as := func(name string) *managerapi.Client { return &managerapi.Client{Credentials: a.material(name)} }
 	answer, err := as(managerapi.ControllerName).Task(t.Context(), peer, task)
 	if err != nil || answer.State != ag.TaskRunning || answer.Step != "1" {
 		t.Errorf("the controller: %+v, %v", answer, err)
 	}
-	if _, err := as("ag-1").Task(t.Context(), peer, task); err == nil || !strings.Contains(err.Error(), "only kubectl-mssql-controller") {
+	if _, err := as("ag-1").Task(t.Context(), peer, task); err == nil ||
+		!strings.Contains(err.Error(), "only kubectl-mssql-controller") {
 		t.Errorf("a replica: %v", err)
 	}
 	export := ag.Task{ID: "2", Kind: ag.TaskExportCertificate, AGUID: "g", Export: &ag.ExportTask{Thumbprint: "AA"}}
-	if _, err := as("ag-1").Task(t.Context(), peer, export); err == nil || !strings.Contains(err.Error(), "only kubectl-mssql-controller") {
+	if _, err := as("ag-1").Task(t.Context(), peer, export); err == nil ||
+		!strings.Contains(err.Error(), "only kubectl-mssql-controller") {
 		t.Errorf("a replica asks for a key: %v", err)
 	}
 	task.Member = nil
-	if _, err := as(managerapi.ControllerName).Task(t.Context(), peer, task); err == nil || !strings.Contains(err.Error(), "member.group") {
+	if _, err := as(managerapi.ControllerName).Task(t.Context(), peer, task); err == nil ||
+		!strings.Contains(err.Error(), "member.group") {
 		t.Errorf("without its document: %v", err)
 	}
 }
@@ -230,9 +297,17 @@ func TestTask_ARestoreCanCarryTheCertificatesOfAStore(t *testing.T) {
 	a := newAuthority(t)
 	peer := serve(t, a)
 	c := &managerapi.Client{Credentials: a.material(managerapi.ControllerName)}
-	restore := &ag.RestoreTask{Identity: "uid", Name: "orders", Outcome: ag.RestoreOrdinary, Source: backup.Source{
-		Store: &backup.Location{}, Credentials: &backup.Credentials{CA: strings.Repeat("x", 1<<20)}, Archive: "prod-k3v9x2", Database: "orders",
-	}}
+	restore := &ag.RestoreTask{
+		Identity: "uid",
+		Name:     "orders",
+		Outcome:  ag.RestoreOrdinary,
+		Source: backup.Source{
+			Store:       &backup.Location{},
+			Credentials: &backup.Credentials{CA: strings.Repeat("x", 1<<20)},
+			Archive:     "prod-k3v9x2",
+			Database:    "orders",
+		},
+	}
 	task := ag.Task{ID: "1", Kind: ag.TaskRestore, AGUID: "g", Restore: restore}
 	if _, err := c.Task(t.Context(), peer, task); err != nil {
 		t.Error(err)
@@ -279,8 +354,18 @@ func TestClient_TellsHowTheAttemptEnded(t *testing.T) {
 		within  time.Duration
 		want    ag.Reach
 	}{
-		{name: "a closed port is refused", address: closed.Addr().String(), within: 10 * time.Second, want: ag.ReachRefused},
-		{name: "a frozen manager is a time-out", address: silent.Addr().String(), within: 50 * time.Millisecond, want: ag.ReachTimeout},
+		{
+			name:    "a closed port is refused",
+			address: closed.Addr().String(),
+			within:  10 * time.Second,
+			want:    ag.ReachRefused,
+		},
+		{
+			name:    "a frozen manager is a time-out",
+			address: silent.Addr().String(),
+			within:  50 * time.Millisecond,
+			want:    ag.ReachTimeout,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -315,7 +400,9 @@ func TestFiles_TakeEffectWhenTheyChange(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	files := managerapi.Files{
-		Cert: filepath.Join(dir, "manager.crt"), Key: filepath.Join(dir, "manager.key"), CA: filepath.Join(dir, "ca.crt"),
+		Cert: filepath.Join(dir, "manager.crt"),
+		Key:  filepath.Join(dir, "manager.key"),
+		CA:   filepath.Join(dir, "ca.crt"),
 	}
 	a := newAuthority(t)
 	for _, name := range []string{"ag-0", "ag-1"} {
@@ -374,7 +461,8 @@ func TestObjects_AreForReplicasOnly(t *testing.T) {
 		t.Cleanup(f.Close)
 		return f
 	}
-	if list, err := as(managerapi.ControllerName).Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil || list != nil {
+	if list, err := as(managerapi.ControllerName).Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil ||
+		list != nil {
 		t.Errorf("the controller got %q", list)
 	}
 	if list, err := as("stranger").Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil || list != nil {
@@ -383,7 +471,10 @@ func TestObjects_AreForReplicasOnly(t *testing.T) {
 	for _, name := range []string{"ag-1", "ag-2"} { // the second was added after the manager's start
 		replica := as(name)
 		for revision, want := range map[string]string{"old": name + " has old", "new": ""} {
-			if list, err := replica.Objects(t.Context(), peer, managerapi.ObjectsRequest{Epoch: 3, Revision: revision}); err != nil || string(list) != want {
+			if list, err := replica.Objects(t.Context(), peer, managerapi.ObjectsRequest{
+				Epoch:    3,
+				Revision: revision,
+			}); err != nil || string(list) != want {
 				t.Errorf("with the %s one %s got %q, %v", revision, name, list, err)
 			}
 		}

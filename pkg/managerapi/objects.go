@@ -43,7 +43,11 @@ func (s *Server) objects(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusBadRequest, errors.New("objects: epoch is not a number"))
 		return
 	}
-	list, err := s.Handler.Objects(r.Context(), who, ObjectsRequest{Epoch: epoch, Revision: r.URL.Query().Get("revision"), Fresh: r.URL.Query().Has("fresh")})
+	list, err := s.Handler.Objects(r.Context(), who, ObjectsRequest{
+		Epoch:    epoch,
+		Revision: r.URL.Query().Get("revision"),
+		Fresh:    r.URL.Query().Has("fresh"),
+	})
 	switch {
 	case err != nil:
 		refuse(w, http.StatusServiceUnavailable, err)
@@ -89,7 +93,9 @@ func (f *Follower) ask(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte
 	if r.Fresh {
 		query.Set("fresh", "true")
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+peer.Name+PathObjects+"?"+query.Encode(), http.NoBody)
+	req, err := http.NewRequestWithContext(
+		ctx, http.MethodGet, "https://"+peer.Name+PathObjects+"?"+query.Encode(), http.NoBody,
+	)
 	if err != nil {
 		return nil, err
 	}

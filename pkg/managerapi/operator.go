@@ -22,6 +22,14 @@ func (s *Server) note(r *http.Request) {
 // staySynchronous refuses a replica that is about to stop. The next manager on its volume would not know that its
 // databases were suspended for the stop, and they would stay so until a person resumes them.
 func staySynchronous(replica string) ag.TaskAnswer {
-	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(
-		"the operator is older than the instance managers, and the next pod of %s would leave its databases suspended", replica)}}
+	return ag.TaskAnswer{
+		State: ag.TaskRefused,
+		Error: &ag.Error{
+			Kind: ag.ErrConflict,
+			Message: fmt.Sprintf(
+				"the operator is older than the instance managers, and the next pod of %s would leave its "+
+					"databases suspended",
+				replica),
+		},
+	}
 }

@@ -23,17 +23,23 @@ func TestStepAside_IsRefusedUnderAnOperatorOfRelease010(t *testing.T) {
 		if err != nil || answer.State != want {
 			t.Fatalf("got %+v, %v; want %s", answer, err, want)
 		}
-		if want == ag.TaskRefused && (answer.Error == nil || !strings.Contains(answer.Error.Message, "next pod of ag-1")) {
+		if want == ag.TaskRefused &&
+			(answer.Error == nil || !strings.Contains(answer.Error.Message, "next pod of ag-1")) {
 			t.Errorf("the reason is %v", answer.Error)
 		}
 	}
 	aside(ag.TaskRunning) // no operator has asked yet
 
-	released := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{
-		Certificates:       []tls.Certificate{a.material(managerapi.ControllerName).Certificate},
-		InsecureSkipVerify: true, //nolint:gosec // the test's own server
-	}}}
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://"+peer.Address+managerapi.PathStatus, http.NoBody)
+	released := http.Client{Transport: &http.Transport{
+		DisableKeepAlives: true,
+		TLSClientConfig: &tls.Config{
+			Certificates:       []tls.Certificate{a.material(managerapi.ControllerName).Certificate},
+			InsecureSkipVerify: true, //nolint:gosec // the test's own server
+		},
+	}}
+	request, err := http.NewRequestWithContext(
+		t.Context(), http.MethodGet, "https://"+peer.Address+managerapi.PathStatus, http.NoBody,
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +51,9 @@ func TestStepAside_IsRefusedUnderAnOperatorOfRelease010(t *testing.T) {
 	_ = response.Body.Close()
 	aside(ag.TaskRefused)
 
-	if _, err := (&managerapi.Client{Credentials: a.material(managerapi.ControllerName)}).Status(t.Context(), peer); err != nil {
+	if _, err := (&managerapi.Client{
+		Credentials: a.material(managerapi.ControllerName),
+	}).Status(t.Context(), peer); err != nil {
 		t.Fatal(err)
 	}
 	aside(ag.TaskRunning) // the operator is upgraded again

@@ -11,16 +11,18 @@ import (
 // beside it. No decision rests on it and it holds no secret.
 const PathReport = "/status"
 
-// PathBackups is on the same port. It answers with the backup.Listing of the manager's archive, or with a status other than
-// 200 and the reason as text. The parameter database asks for the whole history of one name; release 0.3.0 ignores it.
+// PathBackups is on the same port. It answers with the backup.Listing of the manager's archive, or with a
+// status other than 200 and the reason as text. The parameter database asks for the whole history of one
+// name; release 0.3.0 ignores it.
 const PathBackups = "/backups"
 
-// PathDirectory is on the same port. It has SQL Server look up its own account in Active Directory, and answers with status 200, or
-// with another one and the reason as text.
+// PathDirectory is on the same port. It has SQL Server look up its own account in Active Directory, and answers with
+// status 200, or with another one and the reason as text.
 const PathDirectory = "/directory"
 
-// PathRestorePlan is on the same port. It answers with the backup.RestorePlan for a [PlanQuery], or with a status other than
-// 200 and the reason as text. It changes nothing, and reads only the server's own archives. Status 429 means: ask again.
+// PathRestorePlan is on the same port. It answers with the backup.RestorePlan for a [PlanQuery], or with
+// a status other than 200 and the reason as text. It changes nothing, and reads only the server's own
+// archives. Status 429 means: ask again.
 const PathRestorePlan = "/restore-plan"
 
 // Report is what a manager tells people of its server. Values that are not known are

@@ -56,7 +56,8 @@ func validateRestore(t *ag.RestoreTask) error {
 		return errors.New("task: restore.identity is required")
 	case t.Cancel:
 		return nil
-	case t.Import != nil && (t.Name == "" || t.Outcome != ag.RestoreOrdinary || (t.Import.Follow && t.Source.Store == nil)):
+	case t.Import != nil &&
+		(t.Name == "" || t.Outcome != ag.RestoreOrdinary || (t.Import.Follow && t.Source.Store == nil)):
 		return errors.New("task: restore.import needs restore.name, the outcome Ordinary, and a store to follow")
 	case t.Import != nil:
 		return nil

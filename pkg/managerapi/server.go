@@ -99,7 +99,8 @@ func (s *Server) mux() *http.ServeMux {
 			return
 		}
 		if who != ControllerName {
-			refuse(w, http.StatusForbidden, fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, who))
+			refuse(w, http.StatusForbidden,
+				fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, who))
 			return
 		}
 		serve(w, r, func(ctx context.Context, q SealRequest) (SealAnswer, error) {
@@ -115,7 +116,9 @@ func (s *Server) mux() *http.ServeMux {
 		}
 		serve(w, r, func(ctx context.Context, q FailsafeRequest) (FailsafeAnswer, error) {
 			if who != q.Holder.Replica {
-				return FailsafeAnswer{}, forbidden(fmt.Sprintf("%s is not allowed to ask for %s", who, q.Holder.Replica))
+				return FailsafeAnswer{}, forbidden(
+					fmt.Sprintf("%s is not allowed to ask for %s", who, q.Holder.Replica),
+				)
 			}
 			return s.Handler.Failsafe(ctx, q)
 		})
@@ -137,7 +140,9 @@ func (s *Server) mux() *http.ServeMux {
 		}
 		serve(w, r, func(ctx context.Context, q taskRequest) (ag.TaskAnswer, error) {
 			if who != ControllerName && (q.Kind != ag.TaskStepAside || who != q.Aside.Replica) {
-				return ag.TaskAnswer{}, forbidden(fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, q.Kind, who))
+				return ag.TaskAnswer{}, forbidden(
+					fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, q.Kind, who),
+				)
 			}
 			if who != ControllerName && s.olderPods.Load() {
 				return staySynchronous(who), nil

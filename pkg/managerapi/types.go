@@ -26,8 +26,8 @@ const (
 // maxBody bounds a request or an answer; the largest is a few kilobytes.
 const maxBody = 1 << 16
 
-// maxTask bounds a task. A restore can carry the CA certificates of a store, which come from a ConfigMap of up to 1 MiB,
-// and the init scripts of a database have up to 8 MiB, in base64.
+// maxTask bounds a task. A restore can carry the CA certificates of a store, which come from a ConfigMap of up to 1
+// MiB, and the init scripts of a database have up to 8 MiB, in base64.
 const maxTask = 12 << 20
 
 // maxRecord bounds the answer about databases: 4,000 of them with the longest names.
@@ -39,7 +39,8 @@ type Peer struct {
 	Name string
 	// Address is host:port, normally <pod IP>:8443.
 	Address string
-	// PodUID keeps a connection to one pod from being used for its successor. Only a client that keeps connections needs it.
+	// PodUID keeps a connection to one pod from being used for its successor. Only a client that keeps
+	// connections needs it.
 	PodUID string
 }
 
@@ -163,8 +164,15 @@ func (t taskRequest) Validate() error {
 	if t.Kind == ag.TaskDatabase && !collation.MatchString(t.Database.Collation) {
 		return fmt.Errorf("task: database.collation %q is not the name of a collation", t.Database.Collation)
 	}
-	if (t.Kind == ag.TaskInit || t.Kind == ag.TaskInitWithKey) && (t.Init == nil || t.Init.Run == "" || t.Database == nil || t.Database.Name == "" || !collation.MatchString(t.Database.Collation)) {
-		return fmt.Errorf("task: init.run and database.name are required, and database.collation must be the name of a collation")
+	if (t.Kind == ag.TaskInit || t.Kind == ag.TaskInitWithKey) &&
+		(t.Init == nil ||
+			t.Init.Run == "" ||
+			t.Database == nil ||
+			t.Database.Name == "" ||
+			!collation.MatchString(t.Database.Collation)) {
+		return fmt.Errorf(
+			"task: init.run and database.name are required, and database.collation must be the name of a collation",
+		)
 	}
 	if k := t.MasterKey; t.Kind == ag.TaskMasterKey && (k == nil || k.Database == "" || k.Password == "") {
 		return fmt.Errorf("task: masterKey.database and masterKey.password are required")
@@ -172,10 +180,12 @@ func (t taskRequest) Validate() error {
 	if (t.Kind == ag.TaskLogin || t.Kind == ag.TaskWindowsLogin) && (t.Login == nil || t.Login.Name == "") {
 		return fmt.Errorf("task: login.name is required")
 	}
-	if l := t.Login; t.Kind == ag.TaskMonitoringLogin && (l == nil || (!l.Delete && (l.Name == "" || l.Password == ""))) {
+	if l := t.Login; t.Kind == ag.TaskMonitoringLogin &&
+		(l == nil || (!l.Delete && (l.Name == "" || l.Password == ""))) {
 		return fmt.Errorf("task: login.delete, or login.name and login.password are required")
 	}
-	if c := t.Certificate; t.Kind == ag.TaskCertificate && (c == nil || len(c.Certificate) == 0 || len(c.PrivateKey) == 0) {
+	if c := t.Certificate; t.Kind == ag.TaskCertificate &&
+		(c == nil || len(c.Certificate) == 0 || len(c.PrivateKey) == 0) {
 		return fmt.Errorf("task: certificate.certificate and certificate.privateKey are required")
 	}
 	if t.Kind == ag.TaskExportCertificate && (t.Export == nil || t.Export.Thumbprint == "") {
@@ -184,8 +194,11 @@ func (t taskRequest) Validate() error {
 	if t.Kind == ag.TaskRestore {
 		return validateRestore(t.Restore)
 	}
-	if r := t.Replace; t.Kind == ag.TaskReplace && (r == nil || r.Identity == "" || r.Source.Database == "" || r.Source.Store != nil || r.Live.GUID == "") {
-		return fmt.Errorf("task: replace needs identity, source.database and live.guid, and reads only the server's own store")
+	if r := t.Replace; t.Kind == ag.TaskReplace &&
+		(r == nil || r.Identity == "" || r.Source.Database == "" || r.Source.Store != nil || r.Live.GUID == "") {
+		return fmt.Errorf(
+			"task: replace needs identity, source.database and live.guid, and reads only the server's own store",
+		)
 	}
 	if t.Kind == ag.TaskRecover {
 		return validateRecover(t.Recover)

@@ -32,19 +32,22 @@ func inPhase(phases string) string {
 	return `max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
 
-// actionNeeded are the conditions that a group or an instance can have for days without being degraded. Each ends only when a person acts.
+// actionNeeded are the conditions that a group or an instance can have for days without being degraded.
+// Each ends only when a person acts.
 const actionNeeded = `kubectl_mssql_controller_group_condition{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
 	` or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0` +
-	` or kubectl_mssql_controller_group_condition` + backupsNeedAction + ` == 0 or kubectl_mssql_controller_instance_condition` + backupsNeedAction + ` == 0`
+	` or kubectl_mssql_controller_group_condition` + backupsNeedAction +
+	` == 0 or kubectl_mssql_controller_instance_condition` + backupsNeedAction + ` == 0`
 
 // backupsNeedAction selects the reasons of the condition BackupsHealthy that have no alert of their own.
 const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
 	v1alpha1.ReasonBackupsMissing + "|" + v1alpha1.ReasonBackupConflict + "|" + v1alpha1.ReasonManagerTooOld + `"}`
 
-// notRestorable has two sources. Only the instance manager that backs up a database exports its series, also while the controller is
-// down. The controller covers series that are missing: an instance manager that is down or too old, or a database without a backup.
+// notRestorable has two sources. Only the instance manager that backs up a database exports its series, also while the
+// controller is down. The controller covers series that are missing: an instance manager that is down or too old, or a
+// database without a backup.
 // The right side of each join is aggregated, because a pod that is scraped at two addresses would fail the whole rule.
 const notRestorable = `max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing) == 1` +
 	` unless on (namespace, name) (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
@@ -52,8 +55,8 @@ const notRestorable = `max without (container, endpoint, instance, job, pod, kin
 	` or max by (namespace, name) (label_replace(time() - mssql_backup_restorable_timestamp_seconds` +
 	` > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
 
-// restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts once its
-// condition says so, or once a test has had another result.
+// restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts
+// once its condition says so, or once a test has had another result.
 const restoreUnproven = `max without (container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
 	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"} > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
 	` or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
@@ -62,14 +65,17 @@ const restoreUnproven = `max without (container, endpoint, instance, job, pod, k
 
 const unproven = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
 
-// outageReasons are the reasons of the condition Available that mean an outage. A group that is being created has others.
-const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlocked + "|" + v1alpha1.ReasonServiceLeadsElsewhere
+// outageReasons are the reasons of the condition Available that mean an outage. A group that is being
+// created has others.
+const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlocked + "|" +
+	v1alpha1.ReasonServiceLeadsElsewhere
 
 // closedReasons are those of a server that is meant to have no clients.
-const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehind + "|" + v1alpha1.ReasonSourceSilent + "|" + v1alpha1.ReasonClosedForCutover
+const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehind + "|" + v1alpha1.ReasonSourceSilent +
+	"|" + v1alpha1.ReasonClosedForCutover
 
-// standbyBehind is also true of a standby whose instance manager has not caught up since its start. A standby without a pod has no
-// series, so its last one counts for a day, while the controller says that the restore has not ended.
+// standbyBehind is also true of a standby whose instance manager has not caught up since its start. A standby without a
+// pod has no series, so its last one counts for a day, while the controller says that the restore has not ended.
 func standbyBehind() string {
 	const synced = "mssql_standby_synced_timestamp_seconds"
 	const unfinished = `{condition="Restored",reason!="` + v1alpha1.ReasonCuttingOver + `"}`
@@ -77,7 +83,8 @@ func standbyBehind() string {
 		return "time() - max by (namespace, name) (" + ofServer(series) + ") > 300"
 	}
 	return behind(synced) + " or " + behind("max_over_time("+synced+"[1d])") + ` and on (namespace, name) (` +
-		`label_replace(kubectl_mssql_controller_group_condition` + unfinished + `, "name", "$1", "group", "(.+)") == 0` +
+		`label_replace(kubectl_mssql_controller_group_condition` + unfinished +
+		`, "name", "$1", "group", "(.+)") == 0` +
 		` or kubectl_mssql_controller_instance_condition` + unfinished + ` == 0)`
 }
 
@@ -85,11 +92,12 @@ func standbyBehind() string {
 const instanceDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
 	` unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
 
-// volumeFills: less than 5 % are free, or less than 25 % and nothing in 4 hours at the pace of the last one. The numbers
-// are the kubelet's; mssql_up tells which volumes are SQL Server's.
+// volumeFills: less than 5 % are free, or less than 25 % and nothing in 4 hours at the pace of the last one. The
+// numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
 const volumeFills = `(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.05` +
 	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25 and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
-	` and on (namespace, persistentvolumeclaim) label_replace(mssql_up, "persistentvolumeclaim", "` + v1alpha1.VolumeData + `-$1", "pod", "(.+)")`
+	` and on (namespace, persistentvolumeclaim) label_replace(mssql_up, "persistentvolumeclaim", "` +
+	v1alpha1.VolumeData + `-$1", "pod", "(.+)")`
 
 // queueGrows: more than 1 GiB, and more than half an hour ago.
 func queueGrows() string {
@@ -115,59 +123,116 @@ func alerts(o Options) []alert {
 	managers := `{job="` + o.Namespace + "/" + Name + `-instances"}`
 	return []alert{
 		{
-			name: "MSSQLFailoverBlocked", expr: ofGroup("failover_blocked") + " == 1", wait: "1m", severity: "critical",
-			summary: "clients cannot write to " + group + ", and no replica can be promoted", look: status,
+			name:     "MSSQLFailoverBlocked",
+			expr:     ofGroup("failover_blocked") + " == 1",
+			wait:     "1m",
+			severity: "critical",
+			summary:  "clients cannot write to " + group + ", and no replica can be promoted",
+			look:     status,
 		},
 		{
-			name: "MSSQLWritesDown", expr: ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0", wait: "3m", severity: "critical",
-			summary: "clients cannot write to " + group, look: status,
+			name:     "MSSQLWritesDown",
+			expr:     ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0",
+			wait:     "3m",
+			severity: "critical",
+			summary:  "clients cannot write to " + group,
+			look:     status,
 		},
 		{
-			name: "MSSQLInstanceDown", expr: instanceDown, wait: "10m", severity: "critical",
-			summary: "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available", look: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
+			name:     "MSSQLInstanceDown",
+			expr:     instanceDown,
+			wait:     "10m",
+			severity: "critical",
+			summary:  "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available",
+			look:     "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
 		},
 		{
-			name: "MSSQLNotRestorable", expr: notRestorable, wait: "10m", severity: "critical",
-			summary: "recent changes in " + named + " are not in the backup store, or that cannot be checked", look: statusOfNamed,
+			name:     "MSSQLNotRestorable",
+			expr:     notRestorable,
+			wait:     "10m",
+			severity: "critical",
+			summary:  "recent changes in " + named + " are not in the backup store, or that cannot be checked",
+			look:     statusOfNamed,
 		},
 		{
-			name: "MSSQLStandbyBehind", expr: standbyBehind(), wait: "10m", severity: "warning",
-			summary: "the standby " + named + " lacks backups of its source, or the source writes none", look: statusOfNamed,
+			name:     "MSSQLStandbyBehind",
+			expr:     standbyBehind(),
+			wait:     "10m",
+			severity: "warning",
+			summary:  "the standby " + named + " lacks backups of its source, or the source writes none",
+			look:     statusOfNamed,
 		},
 		{
-			name: "MSSQLRestoreUnproven", expr: restoreUnproven, wait: "1h", severity: "warning",
-			summary: "no recent restore test of " + named + " has succeeded", look: statusOfNamed,
+			name:     "MSSQLRestoreUnproven",
+			expr:     restoreUnproven,
+			wait:     "1h",
+			severity: "warning",
+			summary:  "no recent restore test of " + named + " has succeeded",
+			look:     statusOfNamed,
 		},
 		{
 			// Healthy without a safe target is a group that is not meant to fail over by itself.
-			name: "MSSQLNoSafeTarget", expr: ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " + inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"), wait: "10m", severity: "warning",
-			summary: "no replica of " + group + " can take over without data loss", look: status,
+			name: "MSSQLNoSafeTarget",
+			expr: ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " +
+				inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
+			wait:     "10m",
+			severity: "warning",
+			summary:  "no replica of " + group + " can take over without data loss",
+			look:     status,
 		},
 		{
-			name: "MSSQLGroupDegraded", expr: ofGroup(`phase{phase="Degraded"}`) + " == 1", wait: "15m", severity: "warning",
-			summary: group + " is degraded", look: status,
+			name:     "MSSQLGroupDegraded",
+			expr:     ofGroup(`phase{phase="Degraded"}`) + " == 1",
+			wait:     "15m",
+			severity: "warning",
+			summary:  group + " is degraded",
+			look:     status,
 		},
 		{
-			name: "MSSQLActionNeeded", expr: "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")", wait: "15m", severity: "warning",
-			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: {{ $labels.condition }}, {{ $labels.reason }}", look: "kubectl mssql explain {{ $labels.reason }}",
+			name:     "MSSQLActionNeeded",
+			expr:     "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
+			wait:     "15m",
+			severity: "warning",
+			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: " +
+				"{{ $labels.condition }}, {{ $labels.reason }}",
+			look: "kubectl mssql explain {{ $labels.reason }}",
 		},
 		{
 			// The series of the old leader ends before that of the new one begins.
-			name: "MSSQLMaintenanceForgotten", expr: "max without (container, endpoint, instance, job, pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1", wait: "12h", severity: "warning",
-			summary: group + " is paused: there is no failover and no repair", look: "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
+			name: "MSSQLMaintenanceForgotten",
+			expr: "max without (container, endpoint, instance, job, " +
+				"pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1",
+			wait:     "12h",
+			severity: "warning",
+			summary:  group + " is paused: there is no failover and no repair",
+			look:     "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
 		},
 		{
 			// A server whose container keeps ending, or whose node is lost, has no mssql_up.
-			name: "MSSQLServerDown", expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` + managers + " == 0", wait: "5m", severity: "warning",
-			summary: "the server of " + server + " does not respond", look: logs,
+			name: "MSSQLServerDown",
+			expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
+				managers + " == 0",
+			wait:     "5m",
+			severity: "warning",
+			summary:  "the server of " + server + " does not respond",
+			look:     logs,
 		},
 		{
-			name: "MSSQLDatabaseUnusable", expr: "mssql_databases_unusable > 0", wait: "5m", severity: "critical",
-			summary: "{{ $value }} databases of " + server + " cannot be used", look: logs,
+			name:     "MSSQLDatabaseUnusable",
+			expr:     "mssql_databases_unusable > 0",
+			wait:     "5m",
+			severity: "critical",
+			summary:  "{{ $value }} databases of " + server + " cannot be used",
+			look:     logs,
 		},
 		{
-			name: "MSSQLVolumeFills", expr: volumeFills, wait: "5m", severity: "critical",
-			summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: SQL Server then stops accepting writes", look: "kubectl mssql check -n {{ $labels.namespace }}",
+			name:     "MSSQLVolumeFills",
+			expr:     volumeFills,
+			wait:     "5m",
+			severity: "critical",
+			summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: " +
+				"SQL Server then stops accepting writes",
+			look: "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		volumeFull(),
 		volumeFilling(),
@@ -175,36 +240,62 @@ func alerts(o Options) []alert {
 		replicaBehind(1, "warning"),
 		replicaBehind(5, "critical"),
 		{
-			name: "MSSQLQueueGrows", expr: queueGrows(), wait: "30m", severity: "warning",
-			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: {{ $value | humanize1024 }}B of log are not sent or not redone",
-			look:    `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
+			name:     "MSSQLQueueGrows",
+			expr:     queueGrows(),
+			wait:     "30m",
+			severity: "warning",
+			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: " +
+				"{{ $value | humanize1024 }}B of log are not sent or not redone",
+			look: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
 		},
 		{
-			name: "MSSQLWriteLeaseMissing", expr: "mssql_write_lease_missing == 1", wait: "10m", severity: "warning",
-			summary: "the group of " + server + " has no write lease: if its primary is lost, a failover needs proof that the server stopped", look: "kubectl mssql explain NoWriteLease",
+			name:     "MSSQLWriteLeaseMissing",
+			expr:     "mssql_write_lease_missing == 1",
+			wait:     "10m",
+			severity: "warning",
+			summary: "the group of " + server +
+				" has no write lease: if its primary is lost, a failover needs proof that the server stopped",
+			look: "kubectl mssql explain NoWriteLease",
 		},
 		{
-			name: "MSSQLEndpointCertificateExpires", expr: "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600", wait: "1h", severity: "warning",
-			summary: "the endpoint certificate of " + server + " expires within 14 days", look: "kubectl mssql check -n {{ $labels.namespace }}",
+			name:     "MSSQLEndpointCertificateExpires",
+			expr:     "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
+			wait:     "1h",
+			severity: "warning",
+			summary:  "the endpoint certificate of " + server + " expires within 14 days",
+			look:     "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		certificateExpires(30, "warning"),
 		certificateExpires(7, "critical"),
 		{
 			// One that ends again and again leads for moments, and one that waits for the leadership acts on nothing.
-			name: "MSSQLOperatorGone", expr: "absent(leader_election_master_status" + controllers + " == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)", wait: "5m", severity: "critical",
-			summary: "no controller responds: there is no automatic failover", look: "kubectl -n " + o.Namespace + " get pods",
+			name: "MSSQLOperatorGone",
+			expr: "absent(leader_election_master_status" + controllers +
+				" == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)",
+			wait:     "5m",
+			severity: "critical",
+			summary:  "no controller responds: there is no automatic failover",
+			look:     "kubectl -n " + o.Namespace + " get pods",
 		},
 	}
 }
 
-// certificateExpires leaves out endpoint certificates, which have an alert of their own. The range bridges a change of the leader.
+// certificateExpires leaves out endpoint certificates, which have an alert of their own. The range
+// bridges a change of the leader.
 func certificateExpires(days int, severity string) alert {
 	return alert{
 		name: "MSSQLCertificateExpires",
-		expr: fmt.Sprintf(`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`, days),
-		wait: "1h", severity: severity,
-		summary: fmt.Sprintf("the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days", days),
-		look:    "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
+		expr: fmt.Sprintf(
+			`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
+			days,
+		),
+		wait:     "1h",
+		severity: severity,
+		summary: fmt.Sprintf(
+			"the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days",
+			days,
+		),
+		look: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
 	}
 }
 
@@ -212,9 +303,15 @@ func rules(o Options) *unstructured.Unstructured {
 	var list []any
 	for _, a := range alerts(o) {
 		list = append(list, map[string]any{
-			"alert": a.name, "expr": a.expr, "for": a.wait,
-			"labels":      map[string]any{"severity": a.severity},
-			"annotations": map[string]any{"summary": a.summary, "command": a.look, "runbook_url": runbooks + a.name + ".md"},
+			"alert":  a.name,
+			"expr":   a.expr,
+			"for":    a.wait,
+			"labels": map[string]any{"severity": a.severity},
+			"annotations": map[string]any{
+				"summary":     a.summary,
+				"command":     a.look,
+				"runbook_url": runbooks + a.name + ".md",
+			},
 		})
 	}
 	return monitoringObject(o, "PrometheusRule", Name, map[string]any{

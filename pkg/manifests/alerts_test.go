@@ -43,7 +43,9 @@ func TestAlerts_OfAGroupDoNotNameTheControllersPod(t *testing.T) {
 func TestAlerts_WritesDownCoversEveryReasonOfAnOutage(t *testing.T) {
 	t.Parallel()
 	e := expr(t, "MSSQLWritesDown")
-	for _, reason := range []string{v1alpha1.ReasonNoPrimary, v1alpha1.ReasonCommitsBlocked, v1alpha1.ReasonServiceLeadsElsewhere} {
+	for _, reason := range []string{
+		v1alpha1.ReasonNoPrimary, v1alpha1.ReasonCommitsBlocked, v1alpha1.ReasonServiceLeadsElsewhere,
+	} {
 		if !strings.Contains(e, reason) {
 			t.Errorf("the alert misses %s: %s", reason, e)
 		}
@@ -56,8 +58,10 @@ func TestAlerts_WritesDownCoversEveryReasonOfAnOutage(t *testing.T) {
 func TestAlerts_NameConditionsAndReasonsThatExist(t *testing.T) {
 	t.Parallel()
 	conditions := []string{
-		v1alpha1.ConditionAvailable, v1alpha1.ConditionConfigured, v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionLogsBackedUp,
-		v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionDefinitionOutdated, v1alpha1.ConditionRecoveryBlocked,
+		v1alpha1.ConditionAvailable, v1alpha1.ConditionConfigured, v1alpha1.ConditionDatabasesJoined,
+		v1alpha1.ConditionLogsBackedUp,
+		v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionDefinitionOutdated,
+		v1alpha1.ConditionRecoveryBlocked,
 		v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionStoragePressure, v1alpha1.ConditionRestored,
 	}
 	var named []string

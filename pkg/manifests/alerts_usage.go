@@ -2,8 +2,8 @@ package manifests
 
 import "fmt"
 
-// These alerts aggregate the instance managers' series, so that they continue when a pod gets another address or a series moves
-// to a new primary.
+// These alerts aggregate the instance managers' series, so that they continue when a pod gets another address or a
+// series moves to a new primary.
 
 func volumeBytes(what string) string {
 	return "max by (namespace, pod, volume) (mssql_volume_" + what + "_bytes)"
@@ -14,40 +14,59 @@ func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeByte
 // volumeAlert names the PVC in the same label as MSSQLVolumeFills, so that Alertmanager can group them.
 func volumeAlert(name, expr, wait, severity, state string) alert {
 	return alert{
-		name: name, expr: ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`), wait: wait, severity: severity,
-		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | humanizePercentage }} full" + state, look: statusOfNamed,
+		name:     name,
+		expr:     ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
+		wait:     wait,
+		severity: severity,
+		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | " +
+			"humanizePercentage }} full" + state,
+		look: statusOfNamed,
 	}
 }
 
 func volumeFull() alert {
-	return volumeAlert("MSSQLVolumeFull", volumeUsed()+" / "+volumeBytes("size")+" > 0.95", "2m", "critical", ": writes may fail")
+	return volumeAlert(
+		"MSSQLVolumeFull", volumeUsed()+" / "+volumeBytes("size")+" > 0.95", "2m", "critical", ": writes may fail",
+	)
 }
 
-// volumeFilling forecasts the bytes in use, which an expansion does not change. It begins at half of the volume, because the first
-// load of a new one is no trend.
+// volumeFilling forecasts the bytes in use, which an expansion does not change. It begins at half of the volume,
+// because the first load of a new one is no trend.
 func volumeFilling() alert {
-	expr := volumeUsed() + " / " + volumeBytes("size") + " > 0.5 and predict_linear(" + volumeUsed() + "[6h:5m], 24 * 3600) > " + volumeBytes("size")
-	return volumeAlert("MSSQLVolumeFilling", expr, "1h", "warning", ", and full within 24 hours at the rate of the last 6")
+	expr := volumeUsed() + " / " + volumeBytes("size") + " > 0.5 and predict_linear(" + volumeUsed() +
+		"[6h:5m], 24 * 3600) > " + volumeBytes("size")
+	return volumeAlert("MSSQLVolumeFilling", expr, "1h", "warning",
+		", and full within 24 hours at the rate of the last 6")
 }
 
-// logHeld counts the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual state between
-// two log backups. The reason is no label, because it alternates while both apply.
+// logHeld counts the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
+// state between two log backups. The reason is no label, because it alternates while both apply.
 func logHeld() alert {
 	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
 	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
 	return alert{
-		name: "MSSQLLogHeld", expr: "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5", wait: "15m", severity: "warning",
-		summary: "transaction logs of " + named + " wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume", look: statusOfNamed,
+		name:     "MSSQLLogHeld",
+		expr:     "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5",
+		wait:     "15m",
+		severity: "warning",
+		summary: "transaction logs of " + named +
+			" wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume",
+		look: statusOfNamed,
 	}
 }
 
-// replicaBehind keeps the last value for two minutes: the lag is unknown during a failover and while a replica reconnects.
+// replicaBehind keeps the last value for two minutes: the lag is unknown during a failover and while a
+// replica reconnects.
 func replicaBehind(minutes int, severity string) alert {
 	return alert{
 		name: "MSSQLReplicaBehind",
-		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d", ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
-		wait: "5m", severity: severity,
-		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} behind its primary", look: statusOfNamed,
+		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d",
+			ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
+		wait:     "5m",
+		severity: severity,
+		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} " +
+			"behind its primary",
+		look: statusOfNamed,
 	}
 }

@@ -49,7 +49,12 @@ type ApplyOptions struct {
 
 // Apply sends the objects by server-side apply in the given order, and waits after
 // the CRDs until the API server serves them.
-func Apply(ctx context.Context, c client.Client, objects []*unstructured.Unstructured, o ApplyOptions) ([]Applied, error) {
+func Apply(
+	ctx context.Context,
+	c client.Client,
+	objects []*unstructured.Unstructured,
+	o ApplyOptions,
+) ([]Applied, error) {
 	var done []Applied
 	crdsPending := false
 	for _, u := range objects {
@@ -122,11 +127,15 @@ func same(before, after *unstructured.Unstructured, dryRun bool) bool {
 // fields, status. Two of them compare by what people have written.
 func Bare(u *unstructured.Unstructured) *unstructured.Unstructured {
 	c := u.DeepCopy()
-	for _, field := range []string{"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"} {
+	for _, field := range []string{
+		"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink",
+	} {
 		unstructured.RemoveNestedField(c.Object, "metadata", field)
 	}
 	unstructured.RemoveNestedField(c.Object, "metadata", "annotations", "deployment.kubernetes.io/revision")
-	unstructured.RemoveNestedField(c.Object, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration")
+	unstructured.RemoveNestedField(
+		c.Object, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration",
+	)
 	if len(c.GetAnnotations()) == 0 {
 		unstructured.RemoveNestedField(c.Object, "metadata", "annotations")
 	}
@@ -177,13 +186,14 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 		if u.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
-		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
-			var crd apiextensionsv1.CustomResourceDefinition
-			if err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd); err != nil {
-				return false, client.IgnoreNotFound(err)
-			}
-			return Established(&crd), nil
-		})
+		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, time.Minute, true,
+			func(ctx context.Context) (bool, error) {
+				var crd apiextensionsv1.CustomResourceDefinition
+				if err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd); err != nil {
+					return false, client.IgnoreNotFound(err)
+				}
+				return Established(&crd), nil
+			})
 		if err != nil {
 			return fmt.Errorf("wait until the API server serves %s: %w", u.GetName(), err)
 		}

@@ -15,16 +15,17 @@ const labelDashboard = "grafana_dashboard"
 // IsDashboard reports whether an object is the ConfigMap of a Grafana dashboard.
 func IsDashboard(u *unstructured.Unstructured) bool { return u.GetLabels()[labelDashboard] != "" }
 
-// dashboardMaps returns a ConfigMap for each dashboard. The sidecar writes the keys of all ConfigMaps into one folder, so each key
-// has the product's name.
+// dashboardMaps returns a ConfigMap for each dashboard. The sidecar writes the keys of all ConfigMaps into one folder,
+// so each key has the product's name.
 func dashboardMaps(o Options) []runtime.Object {
 	var out []runtime.Object
 	for _, d := range dashboards.All() {
 		meta := objectMeta(o, "kubectl-mssql-dashboard-"+d.Name)
 		meta.Labels[labelDashboard] = "1"
 		out = append(out, &corev1.ConfigMap{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: meta,
-			Data: map[string]string{"kubectl-mssql-" + d.Name + ".json": d.JSON},
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+			ObjectMeta: meta,
+			Data:       map[string]string{"kubectl-mssql-" + d.Name + ".json": d.JSON},
 		})
 	}
 	return out

@@ -10,8 +10,12 @@ import (
 
 // ofKubernetes are fields whose types, and descriptions below them, are Kubernetes' own.
 var ofKubernetes = map[string]bool{
-	"affinity": true, "tolerations": true, "topologySpreadConstraints": true, "additionalEnvVars": true, "resources": true,
-	"imagePullSecrets": true, "saPasswordSecretRef": true, "conditions": true,
+	"affinity":                  true,
+	"tolerations":               true,
+	"topologySpreadConstraints": true,
+	"additionalEnvVars":         true,
+	"resources":                 true,
+	"imagePullSecrets":          true, "saPasswordSecretRef": true, "conditions": true,
 	"dnsConfig": true, "hostAliases": true, "envFrom": true, "podSecurityContext": true, "securityContext": true,
 	"configMap": true, "secret": true, "projected": true, "persistentVolumeClaim": true, "emptyDir": true, "csi": true,
 }

@@ -34,7 +34,9 @@ func monitoring(o Options) []*unstructured.Unstructured {
 		controllers[k] = v
 	}
 	controller := monitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
-		"port": "metrics", "path": "/metrics", "interval": "15s",
+		"port":     "metrics",
+		"path":     "/metrics",
+		"interval": "15s",
 		// Its series carry the group's namespace, which must not become that of the pod.
 		"honorLabels": true,
 	})
@@ -47,7 +49,9 @@ func monitoring(o Options) []*unstructured.Unstructured {
 		},
 	}
 	instances := monitor(o, Name+"-instances", servers, map[string]any{
-		"port": "tds", "path": "/metrics", "interval": "15s",
+		"port":     "tds",
+		"path":     "/metrics",
+		"interval": "15s",
 		"relabelings": []any{
 			relabel("([^:]+)", fmt.Sprintf("${1}:%d", instancePort)),
 			relabel("(.*:.*)", fmt.Sprintf("[${1}]:%d", instancePort)),
@@ -72,8 +76,11 @@ func watchedSelector(o Options) map[string]any {
 
 func relabel(regex, replacement string) map[string]any {
 	return map[string]any{
-		"action": "replace", "sourceLabels": []any{"__meta_kubernetes_pod_ip"}, "regex": regex,
-		"targetLabel": "__address__", "replacement": replacement,
+		"action":       "replace",
+		"sourceLabels": []any{"__meta_kubernetes_pod_ip"},
+		"regex":        regex,
+		"targetLabel":  "__address__",
+		"replacement":  replacement,
 	}
 }
 
@@ -86,5 +93,8 @@ func monitoringObject(o Options, kind, name string, spec map[string]any) *unstru
 }
 
 func monitor(o Options, name string, of, endpoint map[string]any) *unstructured.Unstructured {
-	return monitoringObject(o, "PodMonitor", name, map[string]any{"selector": of, "podMetricsEndpoints": []any{endpoint}})
+	return monitoringObject(o, "PodMonitor", name, map[string]any{
+		"selector":            of,
+		"podMetricsEndpoints": []any{endpoint},
+	})
 }

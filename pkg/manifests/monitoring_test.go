@@ -44,7 +44,8 @@ func TestMonitoring_AlertsUseMetricsOfTheReference(t *testing.T) {
 	for _, a := range alerts(Default()) {
 		for _, name := range metric.FindAllString(a.expr, -1) {
 			seen++
-			if short := strings.TrimPrefix(name, "kubectl_mssql_controller_"); !strings.Contains(reference, "`"+short+"`") {
+			if short := strings.TrimPrefix(name,
+				"kubectl_mssql_controller_"); !strings.Contains(reference, "`"+short+"`") {
 				t.Errorf("%s: the reference names no metric %s", a.name, short)
 			}
 		}
@@ -88,7 +89,9 @@ func TestMonitoring_ScrapesOnlyTheWatchedNamespaces(t *testing.T) {
 	o := Default()
 	o.Monitoring = true
 	o.WatchNamespaces = []string{"sales", "crm"}
-	got, _, _ := unstructured.NestedMap(find(t, mustRender(t, o), "PodMonitor", Name+"-instances").Object, "spec", "namespaceSelector")
+	got, _, _ := unstructured.NestedMap(
+		find(t, mustRender(t, o), "PodMonitor", Name+"-instances").Object, "spec", "namespaceSelector",
+	)
 	if fmt.Sprint(got) != "map[matchNames:[crm sales]]" {
 		t.Errorf("the namespaces are %v", got)
 	}
@@ -99,10 +102,15 @@ func TestMonitoring_TakesPatches(t *testing.T) {
 	t.Parallel()
 	o := Default()
 	o.Monitoring = true
-	o.Patches = []string{"{apiVersion: " + monitoringAPI + ", kind: PrometheusRule, metadata: {name: " + Name + ", labels: {release: main}}}"}
+	o.Patches = []string{
+		"{apiVersion: " + monitoringAPI + ", kind: PrometheusRule, metadata: {name: " + Name +
+			", labels: {release: main}}}",
+	}
 	got := find(t, mustRender(t, o), "PrometheusRule", Name)
 	want := rules(o)
-	if l := got.GetLabels(); l["release"] != "main" || l[LabelPart] != LabelPartValue || !reflect.DeepEqual(got.Object["spec"], want.Object["spec"]) {
+	if l := got.GetLabels(); l["release"] != "main" ||
+		l[LabelPart] != LabelPartValue ||
+		!reflect.DeepEqual(got.Object["spec"], want.Object["spec"]) {
 		t.Errorf("got %v", got)
 	}
 }

@@ -21,8 +21,8 @@ const (
 	Name = "kubectl-mssql-controller"
 	// FieldManager owns what install applies.
 	FieldManager = "kubectl-mssql"
-	// LoadedRepository names the images that make deploy loads into nodes. Its domain is reserved, so a node that lacks the image
-	// cannot pull a foreign one in its place.
+	// LoadedRepository names the images that make deploy loads into nodes. Its domain is reserved, so a node that lacks
+	// the image cannot pull a foreign one in its place.
 	LoadedRepository = "local.invalid/kubectl-mssql"
 
 	// LabelPart marks everything that install applies.
@@ -74,13 +74,15 @@ func (o *Options) SetRegistry(registry string) {
 	o.Image = strings.TrimSuffix(registry, "/") + "/" + last
 }
 
-// buildSuffix follows the version in the tag of an image that was built from a checkout. A tag cannot hold the + of semantic versions.
+// buildSuffix follows the version in the tag of an image that was built from a checkout. A tag cannot
+// hold the + of semantic versions.
 var buildSuffix = regexp.MustCompile(`_[0-9a-f]{12}$`)
 
 // BuildTag is the tag of one build of a version. hex is the image's digest without the name of its algorithm.
 func BuildTag(version, hex string) string { return version + "_" + hex[:12] }
 
-// Pinned reports whether an image names one build, by its digest or by a BuildTag, so that no other version can be derived from it.
+// Pinned reports whether an image names one build, by its digest or by a BuildTag, so that no other
+// version can be derived from it.
 func Pinned(image string) bool { return strings.Contains(image, "@") || buildSuffix.MatchString(image) }
 
 // ImageVersion is the image's tag without a leading v and without the suffix of a BuildTag; empty when there is no tag.

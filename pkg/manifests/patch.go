@@ -55,7 +55,8 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 	return fmt.Errorf("the installation has no %s %s", patch.GetKind(), patch.GetName())
 }
 
-// mergeJSON patches a kind of the Prometheus operator, which has no schema here. A list of the patch replaces that of the object.
+// mergeJSON patches a kind of the Prometheus operator, which has no schema here. A list of the patch
+// replaces that of the object.
 func mergeJSON(u, patch *unstructured.Unstructured) error {
 	before, errBefore := json.Marshal(u.Object)
 	change, errChange := json.Marshal(patch.Object)

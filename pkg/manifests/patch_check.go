@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// validate reads an object, given as text and as fields, into its type. The JSON decoder goes first, because only it names a
-// field that has a value of the wrong type.
+// validate reads an object, given as text and as fields, into its type. The JSON decoder goes first, because only it
+// names a field that has a value of the wrong type.
 func validate(text []byte, fields map[string]any, typed runtime.Object) error {
 	if e, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(text, typed.DeepCopyObject())); ok {
 		advice := ""
@@ -38,7 +38,8 @@ func checkContainers(before, after map[string]any) error {
 			for _, had := range containersOf(before, "containers") {
 				names = append(names, fmt.Sprint(had["name"]))
 			}
-			return fmt.Errorf("container %q in %s has no image; to change an existing container, use its name: %s", c["name"], list, strings.Join(names, ", "))
+			return fmt.Errorf("container %q in %s has no image; to change an existing container, use its name: %s",
+				c["name"], list, strings.Join(names, ", "))
 		}
 	}
 	return nil
@@ -54,14 +55,17 @@ func containersOf(object map[string]any, list string) (all []map[string]any) {
 	return all
 }
 
-// oddSpace finds a character that looks like a space or like nothing, in the indentation or after a key. Text that is copied from
-// a web page often has them.
+// oddSpace finds a character that looks like a space or like nothing, in the indentation or after a key. Text that is
+// copied from a web page often has them.
 var oddSpace = regexp.MustCompile(`^[ -]*(?:[\w./-]+: *)?([\x{a0}\x{2000}-\x{200b}\x{202f}\x{3000}])`)
 
 func checkSpaces(text string) error {
 	for i, line := range strings.Split(text, "\n") {
 		if m := oddSpace.FindStringSubmatch(line); m != nil {
-			return fmt.Errorf("line %d has the invisible character %U, which is not a space in YAML: replace it with a space", i+1, []rune(m[1])[0])
+			return fmt.Errorf(
+				"line %d has the invisible character %U, which is not a space in YAML: replace it with a space",
+				i+1, []rune(m[1])[0],
+			)
 		}
 	}
 	return nil

@@ -14,11 +14,13 @@ func TestPatch_AMistakeIsNamed(t *testing.T) {
 		pod    = "  template:\n    spec:\n"
 	)
 	for spec, says := range map[string]string{
-		pod + "      containers: [{name: manager, args: [a]}]":                       `"manager" in containers has no image; to change an existing container, use its name: controller`,
-		pod + "      initContainers: [{name: controller}]":                           "in initContainers has no image",
-		pod + "      containers: [{name: controller, env: [{name: A, value: yes}]}]": "value must be of type string, got a bool; put the value in quotes",
-		pod + "      containers: [{name: proxy, image: proxy}]":                      "",
-		`  replicas: "3"`:                    "spec.replicas must be of type int32, got a string; write the value without quotes",
+		pod + "      containers: [{name: manager, args: [a]}]": `"manager" in containers has no image; to change an existing container, use its name: controller`,
+		pod + "      initContainers: [{name: controller}]":     "in initContainers has no image",
+		pod + "      containers: [{name: controller, env: [{name: A, value: yes}]}]": "value must be of type string, " +
+			"got a bool; put the value in quotes",
+		pod + "      containers: [{name: proxy, image: proxy}]": "",
+		`  replicas: "3"`: "spec.replicas must be of type int32, got a string; " +
+			"write the value without quotes",
 		"  replicas:\u00a03\n  paused: true": "line 6 has the invisible character U+00A0",
 		"\u00a0\u00a0replicas: 3":            "line 6 has the invisible character U+00A0",
 		"  \u200breplicas: 3":                "U+200B",

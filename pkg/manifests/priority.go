@@ -12,12 +12,14 @@ func RestoreTestClass(namespace string) string {
 	return o.clusterName("kubectl-mssql-restore-test")
 }
 
-// restoreTestClass lets the pod of a restore test give way to ordinary pods, and evict none. Its value is above the one below which
-// the cluster autoscaler adds no node.
+// restoreTestClass lets the pod of a restore test give way to ordinary pods, and evict none. Its value is above the one
+// below which the cluster autoscaler adds no node.
 func restoreTestClass(o Options) *schedulingv1.PriorityClass {
 	return &schedulingv1.PriorityClass{
-		TypeMeta:   metav1.TypeMeta{APIVersion: schedulingv1.SchemeGroupVersion.String(), Kind: "PriorityClass"},
-		ObjectMeta: metav1.ObjectMeta{Name: RestoreTestClass(o.Namespace), Labels: owned(o)},
-		Value:      -1, PreemptionPolicy: new(corev1.PreemptNever), Description: "Temporary servers of restore tests.",
+		TypeMeta:         metav1.TypeMeta{APIVersion: schedulingv1.SchemeGroupVersion.String(), Kind: "PriorityClass"},
+		ObjectMeta:       metav1.ObjectMeta{Name: RestoreTestClass(o.Namespace), Labels: owned(o)},
+		Value:            -1,
+		PreemptionPolicy: new(corev1.PreemptNever),
+		Description:      "Temporary servers of restore tests.",
 	}
 }

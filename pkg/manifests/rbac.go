@@ -22,43 +22,176 @@ type rule struct {
 // namespacedRules are needed in every watched namespace.
 func namespacedRules() []rule {
 	return []rule{
-		{why: "read the resources that it reconciles", groups: []string{v1alpha1.Group}, resources: []string{"sqlserveravailabilitygroups", "sqlserverinstances", "sqlserverdatabases", "sqlserverlogins"}, verbs: []string{"get", "list", "watch"}},
-		{why: "write their status", groups: []string{v1alpha1.Group}, resources: []string{"sqlserveravailabilitygroups/status", "sqlserverinstances/status", "sqlserverdatabases/status", "sqlserverlogins/status"}, verbs: []string{"get", "patch", "update"}},
-		{why: "set owners on the objects that it creates, so that they are deleted with the resource", groups: []string{v1alpha1.Group}, resources: []string{"sqlserveravailabilitygroups/finalizers", "sqlserverinstances/finalizers"}, verbs: []string{"update"}},
-		{why: "keep the object of a database or login until that is dropped, where its deletionPolicy is Delete", groups: []string{v1alpha1.Group}, resources: []string{"sqlserverdatabases", "sqlserverlogins"}, verbs: []string{"patch"}},
-		{why: "create the temporary instance of a restore test, and delete it; Kubernetes deletes its volume with it", groups: []string{v1alpha1.Group}, resources: []string{"sqlserverinstances"}, verbs: []string{"create", "delete"}},
-		{why: "run one pod per replica, label it with its role, replace outdated pods", groups: []string{""}, resources: []string{"pods"}, verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
-		{why: "create and grow volumes; it cannot delete them unless you grant that", groups: []string{""}, resources: []string{"persistentvolumeclaims"}, verbs: []string{"get", "list", "watch", "create", "patch"}},
-		{why: "the Services and the configuration of each group", groups: []string{""}, resources: []string{"services", "configmaps"}, verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
-		{why: "check that the write Service routes to the new primary", groups: []string{"discovery.k8s.io"}, resources: []string{"endpointslices"}, verbs: []string{"list"}},
-		{why: "the passwords and certificates of each group, and the Secrets in its spec", groups: []string{""}, resources: []string{"secrets"}, verbs: []string{"get", "list", "watch", "create", "patch"}},
-		{why: "delete the certificates of a removed replica, the Secrets of a login with its object, where its deletionPolicy is Delete, and its copy of a backup store's credentials with the policy", groups: []string{""}, resources: []string{"secrets"}, verbs: []string{"delete"}},
-		{why: "one ServiceAccount per group", groups: []string{""}, resources: []string{"serviceaccounts"}, verbs: []string{"get", "list", "watch", "create", "patch"}},
-		{why: "one Role per group, which lets its pods renew their own Lease", groups: []string{"rbac.authorization.k8s.io"}, resources: []string{"roles", "rolebindings"}, verbs: []string{"get", "list", "watch", "create", "patch"}},
-		{why: "the Lease that records the primary", groups: []string{"coordination.k8s.io"}, resources: []string{"leases"}, verbs: []string{"get", "list", "watch", "create", "update", "patch"}},
-		{why: "one PodDisruptionBudget per group", groups: []string{"policy"}, resources: []string{"poddisruptionbudgets"}, verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
-		{why: "report what happened", groups: []string{"", "events.k8s.io"}, resources: []string{"events"}, verbs: []string{"create", "patch"}},
-		{why: "let the pods read their own group (a Role can only grant rights that the operator has)", groups: []string{v1alpha1.Group}, resources: []string{"sqlserveravailabilitygroups", "sqlserverinstances"}, verbs: []string{"get"}},
+		{
+			why:    "read the resources that it reconciles",
+			groups: []string{v1alpha1.Group},
+			resources: []string{
+				"sqlserveravailabilitygroups", "sqlserverinstances", "sqlserverdatabases", "sqlserverlogins",
+			},
+			verbs: []string{"get", "list", "watch"},
+		},
+		{
+			why:    "write their status",
+			groups: []string{v1alpha1.Group},
+			resources: []string{
+				"sqlserveravailabilitygroups/status", "sqlserverinstances/status", "sqlserverdatabases/status",
+				"sqlserverlogins/status",
+			},
+			verbs: []string{"get", "patch", "update"},
+		},
+		{
+			why:       "set owners on the objects that it creates, so that they are deleted with the resource",
+			groups:    []string{v1alpha1.Group},
+			resources: []string{"sqlserveravailabilitygroups/finalizers", "sqlserverinstances/finalizers"},
+			verbs:     []string{"update"},
+		},
+		{
+			why: "keep the object of a database or login until that is dropped, " +
+				"where its deletionPolicy is Delete",
+			groups:    []string{v1alpha1.Group},
+			resources: []string{"sqlserverdatabases", "sqlserverlogins"},
+			verbs:     []string{"patch"},
+		},
+		{
+			why: "create the temporary instance of a restore test, and delete it; " +
+				"Kubernetes deletes its volume with it",
+			groups:    []string{v1alpha1.Group},
+			resources: []string{"sqlserverinstances"},
+			verbs:     []string{"create", "delete"},
+		},
+		{
+			why:       "run one pod per replica, label it with its role, replace outdated pods",
+			groups:    []string{""},
+			resources: []string{"pods"},
+			verbs:     []string{"get", "list", "watch", "create", "patch", "delete"},
+		},
+		{
+			why:       "create and grow volumes; it cannot delete them unless you grant that",
+			groups:    []string{""},
+			resources: []string{"persistentvolumeclaims"},
+			verbs:     []string{"get", "list", "watch", "create", "patch"},
+		},
+		{
+			why:       "the Services and the configuration of each group",
+			groups:    []string{""},
+			resources: []string{"services", "configmaps"},
+			verbs:     []string{"get", "list", "watch", "create", "patch", "delete"},
+		},
+		{
+			why:       "check that the write Service routes to the new primary",
+			groups:    []string{"discovery.k8s.io"},
+			resources: []string{"endpointslices"},
+			verbs:     []string{"list"},
+		},
+		{
+			why:       "the passwords and certificates of each group, and the Secrets in its spec",
+			groups:    []string{""},
+			resources: []string{"secrets"},
+			verbs:     []string{"get", "list", "watch", "create", "patch"},
+		},
+		{
+			why: "delete the certificates of a removed replica, the Secrets of a login with its object, " +
+				"where its deletionPolicy is Delete, and its copy of a backup store's credentials with the policy",
+			groups:    []string{""},
+			resources: []string{"secrets"},
+			verbs:     []string{"delete"},
+		},
+		{
+			why:       "one ServiceAccount per group",
+			groups:    []string{""},
+			resources: []string{"serviceaccounts"},
+			verbs:     []string{"get", "list", "watch", "create", "patch"},
+		},
+		{
+			why:       "one Role per group, which lets its pods renew their own Lease",
+			groups:    []string{"rbac.authorization.k8s.io"},
+			resources: []string{"roles", "rolebindings"},
+			verbs:     []string{"get", "list", "watch", "create", "patch"},
+		},
+		{
+			why:       "the Lease that records the primary",
+			groups:    []string{"coordination.k8s.io"},
+			resources: []string{"leases"},
+			verbs:     []string{"get", "list", "watch", "create", "update", "patch"},
+		},
+		{
+			why:       "one PodDisruptionBudget per group",
+			groups:    []string{"policy"},
+			resources: []string{"poddisruptionbudgets"},
+			verbs:     []string{"get", "list", "watch", "create", "patch", "delete"},
+		},
+		{
+			why:       "report what happened",
+			groups:    []string{"", "events.k8s.io"},
+			resources: []string{"events"},
+			verbs:     []string{"create", "patch"},
+		},
+		{
+			why:       "let the pods read their own group (a Role can only grant rights that the operator has)",
+			groups:    []string{v1alpha1.Group},
+			resources: []string{"sqlserveravailabilitygroups", "sqlserverinstances"},
+			verbs:     []string{"get"},
+		},
 	}
 }
 
 // clusterRules are needed once, for objects outside namespaces and for what must outlive a namespace's Role.
 func clusterRules() []rule {
 	return []rule{
-		{why: "confirm that a server stopped: the boot ID and the taints of its node", groups: []string{""}, resources: []string{"nodes"}, verbs: []string{"get", "list", "watch"}},
-		{why: "set the reclaim policy of bound volumes", groups: []string{""}, resources: []string{"persistentvolumes"}, verbs: []string{"get", "patch"}},
-		{why: "check whether a StorageClass allows expansion", groups: []string{"storage.k8s.io"}, resources: []string{"storageclasses"}, verbs: []string{"get", "list", "watch"}},
-		{why: "confirm that the volumes of an instance are detached from a lost node", groups: []string{"storage.k8s.io"}, resources: []string{"volumeattachments"}, verbs: []string{"get"}},
-		{why: "check whether a watched namespace in which it has lost its Role is being deleted", groups: []string{""}, resources: []string{"namespaces"}, verbs: []string{"get"}},
-		{why: "remove its finalizers in such a namespace, so that the deletion ends", groups: []string{v1alpha1.Group}, resources: []string{"sqlserverdatabases", "sqlserverlogins"}, verbs: []string{"list", "patch"}},
+		{
+			why:       "confirm that a server stopped: the boot ID and the taints of its node",
+			groups:    []string{""},
+			resources: []string{"nodes"},
+			verbs:     []string{"get", "list", "watch"},
+		},
+		{
+			why:       "set the reclaim policy of bound volumes",
+			groups:    []string{""},
+			resources: []string{"persistentvolumes"},
+			verbs:     []string{"get", "patch"},
+		},
+		{
+			why:       "check whether a StorageClass allows expansion",
+			groups:    []string{"storage.k8s.io"},
+			resources: []string{"storageclasses"},
+			verbs:     []string{"get", "list", "watch"},
+		},
+		{
+			why:       "confirm that the volumes of an instance are detached from a lost node",
+			groups:    []string{"storage.k8s.io"},
+			resources: []string{"volumeattachments"},
+			verbs:     []string{"get"},
+		},
+		{
+			why:       "check whether a watched namespace in which it has lost its Role is being deleted",
+			groups:    []string{""},
+			resources: []string{"namespaces"},
+			verbs:     []string{"get"},
+		},
+		{
+			why:       "remove its finalizers in such a namespace, so that the deletion ends",
+			groups:    []string{v1alpha1.Group},
+			resources: []string{"sqlserverdatabases", "sqlserverlogins"},
+			verbs:     []string{"list", "patch"},
+		},
 	}
 }
 
 // ownRules are needed in the operator's own namespace.
 func ownRules() []rule {
 	return []rule{
-		{why: "leader election", groups: []string{"coordination.k8s.io"}, resources: []string{"leases"}, verbs: []string{"get", "create", "update", "patch"}},
-		{why: "leader election events", groups: []string{"", "events.k8s.io"}, resources: []string{"events"}, verbs: []string{"create", "patch"}},
+		{
+			why:       "leader election",
+			groups:    []string{"coordination.k8s.io"},
+			resources: []string{"leases"},
+			verbs:     []string{"get", "create", "update", "patch"},
+		},
+		{
+			why:       "leader election events",
+			groups:    []string{"", "events.k8s.io"},
+			resources: []string{"events"},
+			verbs:     []string{"create", "patch"},
+		},
 	}
 }
 
@@ -69,19 +202,28 @@ func userRoles(o Options) []runtime.Object {
 		maps.Copy(all, labels)
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: all}, Rules: []rbacv1.PolicyRule{rule},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: all},
+			Rules:      []rbacv1.PolicyRule{rule},
 		}
 	}
 	return []runtime.Object{
 		// A user who may edit a namespace may declare databases and logins on its servers.
-		role(v1alpha1.ManagedBy+"-databases", map[string]string{"rbac.authorization.k8s.io/aggregate-to-admin": "true", "rbac.authorization.k8s.io/aggregate-to-edit": "true"},
+		role(v1alpha1.ManagedBy+"-databases", map[string]string{
+			"rbac.authorization.k8s.io/aggregate-to-admin": "true",
+			"rbac.authorization.k8s.io/aggregate-to-edit":  "true",
+		},
 			rbacv1.PolicyRule{
-				APIGroups: []string{v1alpha1.Group}, Resources: []string{"sqlserverdatabases", "sqlserverlogins"},
-				Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
+				APIGroups: []string{v1alpha1.Group},
+				Resources: []string{"sqlserverdatabases", "sqlserverlogins"},
+				Verbs:     []string{"get", "list", "watch", "create", "update", "patch", "delete"},
 			}),
 		// Implementations of the Service Binding specification gather the rights that they need by this label.
 		role(v1alpha1.ManagedBy+"-service-binding", map[string]string{"servicebinding.io/controller": "true"},
-			rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"sqlserverlogins"}, Verbs: []string{"get", "list", "watch"}}),
+			rbacv1.PolicyRule{
+				APIGroups: []string{v1alpha1.Group},
+				Resources: []string{"sqlserverlogins"},
+				Verbs:     []string{"get", "list", "watch"},
+			}),
 	}
 }
 

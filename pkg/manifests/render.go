@@ -198,23 +198,31 @@ func roles(o Options) []runtime.Object {
 	clusterRole := func(name string, rules []rule) *rbacv1.ClusterRole {
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRole"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: owned(o)}, Rules: policyRules(rules),
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: owned(o)},
+			Rules:      policyRules(rules),
 		}
 	}
 	clusterBinding := func(name string) *rbacv1.ClusterRoleBinding {
 		return &rbacv1.ClusterRoleBinding{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRoleBinding"},
 			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: owned(o)},
-			RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "ClusterRole", Name: o.clusterName(name)}, Subjects: subject,
+			RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "ClusterRole", Name: o.clusterName(name)},
+			Subjects:   subject,
 		}
 	}
 	role := func(ns, name string, rules []rule) []runtime.Object {
 		meta := metav1.ObjectMeta{Name: name, Namespace: ns, Labels: owned(o)}
 		return []runtime.Object{
-			&rbacv1.Role{TypeMeta: metav1.TypeMeta{APIVersion: group + "/v1", Kind: "Role"}, ObjectMeta: meta, Rules: policyRules(rules)},
+			&rbacv1.Role{
+				TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "Role"},
+				ObjectMeta: meta,
+				Rules:      policyRules(rules),
+			},
 			&rbacv1.RoleBinding{
-				TypeMeta: metav1.TypeMeta{APIVersion: group + "/v1", Kind: "RoleBinding"}, ObjectMeta: meta,
-				RoleRef: rbacv1.RoleRef{APIGroup: group, Kind: "Role", Name: name}, Subjects: subject,
+				TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "RoleBinding"},
+				ObjectMeta: meta,
+				RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "Role", Name: name},
+				Subjects:   subject,
 			},
 		}
 	}
@@ -241,7 +249,9 @@ func priorityQuota(o Options) *corev1.ResourceQuota {
 		Spec: corev1.ResourceQuotaSpec{
 			Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("1G")},
 			ScopeSelector: &corev1.ScopeSelector{MatchExpressions: []corev1.ScopedResourceSelectorRequirement{{
-				ScopeName: corev1.ResourceQuotaScopePriorityClass, Operator: corev1.ScopeSelectorOpIn, Values: []string{priorityClass},
+				ScopeName: corev1.ResourceQuotaScopePriorityClass,
+				Operator:  corev1.ScopeSelectorOpIn,
+				Values:    []string{priorityClass},
 			}}},
 		},
 	}
@@ -261,8 +271,12 @@ func deployment(o Options) *appsv1.Deployment {
 	}
 	probe := func(path string) *corev1.Probe {
 		return &corev1.Probe{
-			ProbeHandler:  corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: path, Port: intstr.FromString("health")}},
-			PeriodSeconds: 5, TimeoutSeconds: 3, FailureThreshold: 3,
+			ProbeHandler: corev1.ProbeHandler{
+				HTTPGet: &corev1.HTTPGetAction{Path: path, Port: intstr.FromString("health")},
+			},
+			PeriodSeconds:    5,
+			TimeoutSeconds:   3,
+			FailureThreshold: 3,
 		}
 	}
 	return &appsv1.Deployment{
@@ -288,23 +302,35 @@ func deployment(o Options) *appsv1.Deployment {
 						PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
 							Weight: 100,
 							PodAffinityTerm: corev1.PodAffinityTerm{
-								LabelSelector: &metav1.LabelSelector{MatchLabels: selector()}, TopologyKey: corev1.LabelHostname,
+								LabelSelector: &metav1.LabelSelector{MatchLabels: selector()},
+								TopologyKey:   corev1.LabelHostname,
 							},
 						}},
 					}},
 					Containers: []corev1.Container{{
-						Name: "controller", Image: o.Image, ImagePullPolicy: o.ImagePullPolicy,
-						Args: args,
-						Env: []corev1.EnvVar{{Name: "POD_NAMESPACE", ValueFrom: &corev1.EnvVarSource{
-							FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.namespace"}}}},
+						Name:            "controller",
+						Image:           o.Image,
+						ImagePullPolicy: o.ImagePullPolicy,
+						Args:            args,
+						Env: []corev1.EnvVar{{
+							Name: "POD_NAMESPACE",
+							ValueFrom: &corev1.EnvVarSource{
+								FieldRef: &corev1.ObjectFieldSelector{
+									APIVersion: "v1",
+									FieldPath:  "metadata.namespace",
+								},
+							},
+						}},
 						Ports: []corev1.ContainerPort{
 							{Name: "metrics", ContainerPort: 8080, Protocol: corev1.ProtocolTCP},
 							{Name: "health", ContainerPort: 8081, Protocol: corev1.ProtocolTCP},
 						},
-						LivenessProbe: probe("/healthz"), ReadinessProbe: probe("/readyz"),
+						LivenessProbe:  probe("/healthz"),
+						ReadinessProbe: probe("/readyz"),
 						Resources: corev1.ResourceRequirements{
 							Requests: corev1.ResourceList{
-								corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("64Mi"),
+								corev1.ResourceCPU:    resource.MustParse("50m"),
+								corev1.ResourceMemory: resource.MustParse("64Mi"),
 							},
 							Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("512Mi")},
 						},

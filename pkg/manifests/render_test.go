@@ -33,7 +33,8 @@ func TestRender_DefaultsAreWhatDeployHolds(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(got, want) {
-		t.Errorf("deploy/install.yaml is not what Render gives; run make generate\n%s", cmp.Diff(string(want), string(got)))
+		t.Errorf("deploy/install.yaml is not what Render gives; run make generate\n%s",
+			cmp.Diff(string(want), string(got)))
 	}
 }
 
@@ -68,9 +69,13 @@ func TestRender_APriorityClassThatAClusterLimitsHasItsQuota(t *testing.T) {
 			}
 			room := q.Spec.Hard[corev1.ResourcePods]
 			want := []corev1.ScopedResourceSelectorRequirement{{
-				ScopeName: corev1.ResourceQuotaScopePriorityClass, Operator: corev1.ScopeSelectorOpIn, Values: []string{"system-cluster-critical"},
+				ScopeName: corev1.ResourceQuotaScopePriorityClass,
+				Operator:  corev1.ScopeSelectorOpIn,
+				Values:    []string{"system-cluster-critical"},
 			}}
-			if q.Namespace == DefaultNamespace && q.Spec.ScopeSelector != nil && room.Value() > int64(Default().Replicas) {
+			if q.Namespace == DefaultNamespace &&
+				q.Spec.ScopeSelector != nil &&
+				room.Value() > int64(Default().Replicas) {
 				covered = cmp.Equal(want, q.Spec.ScopeSelector.MatchExpressions)
 			}
 		case "Deployment":
@@ -90,8 +95,14 @@ func TestRender_RolesForPeopleAndForServiceBinding(t *testing.T) {
 		label     string
 		resources []string
 	}{
-		"kubectl-mssql-databases":       {label: "rbac.authorization.k8s.io/aggregate-to-edit", resources: []string{"sqlserverdatabases", "sqlserverlogins"}},
-		"kubectl-mssql-service-binding": {label: "servicebinding.io/controller", resources: []string{"sqlserverlogins"}},
+		"kubectl-mssql-databases": {
+			label:     "rbac.authorization.k8s.io/aggregate-to-edit",
+			resources: []string{"sqlserverdatabases", "sqlserverlogins"},
+		},
+		"kubectl-mssql-service-binding": {
+			label:     "servicebinding.io/controller",
+			resources: []string{"sqlserverlogins"},
+		},
 	}
 	o := Default()
 	o.WatchNamespaces = []string{"a"}

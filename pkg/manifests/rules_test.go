@@ -84,7 +84,8 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 			}
 		}
 		if !firing || !silent {
-			t.Errorf("%s, %s: has a firing case: %t; has a silent one after %s: %t", r.Alert, r.Labels["severity"], firing, r.For, silent)
+			t.Errorf("%s, %s: has a firing case: %t; has a silent one after %s: %t",
+				r.Alert, r.Labels["severity"], firing, r.For, silent)
 		}
 	}
 }
@@ -96,12 +97,15 @@ func TestAlerts_EachHasARunbookAndARowInTheReference(t *testing.T) {
 	for _, r := range monitoring.Render(t).Rules(t) {
 		_, path, _ := strings.Cut(r.Annotations["runbook_url"], "/blob/main/")
 		unused = slices.DeleteFunc(unused, func(page string) bool { return page == "../../"+path })
-		if !regexp.MustCompile(`(?s)^# ` + r.Alert + "\n.+\n## Check\n.*kubectl .+\n## Fix\n.").MatchString(read(t, "../../"+path)) {
+		if !regexp.MustCompile(
+			`(?s)^# ` + r.Alert + "\n.+\n## Check\n.*kubectl .+\n## Fix\n.",
+		).MatchString(read(t, "../../"+path)) {
 			t.Errorf("%s needs the title %s, the meaning, and the sections Check and Fix", path, r.Alert)
 		}
 		wait := strings.NewReplacer("m", " min", "h", " h").Replace(r.For)
 		if !slices.ContainsFunc(reference, func(row string) bool {
-			return strings.HasPrefix(row, "| [`"+r.Alert+"`](../runbooks/"+r.Alert+".md) | "+r.Labels["severity"]+" | "+wait+" |")
+			return strings.HasPrefix(row,
+				"| [`"+r.Alert+"`](../runbooks/"+r.Alert+".md) | "+r.Labels["severity"]+" | "+wait+" |")
 		}) {
 			t.Errorf("docs/reference/alerts.md has no row for %s, %s after %s", r.Alert, r.Labels["severity"], wait)
 		}
@@ -124,8 +128,13 @@ func TestDashboards_AreComplete(t *testing.T) {
 			if p.Type == "row" {
 				continue
 			}
-			if p.Description == "" || p.FieldConfig.Defaults.Unit == "" || p.Datasource.UID != "${datasource}" || len(p.Targets) == 0 || p.GridPos.X+p.GridPos.W > 24 {
-				t.Errorf("%s: a panel needs a description, a unit, the chosen data source, a query and room in its line: %+v", d.Title, p)
+			if p.Description == "" ||
+				p.FieldConfig.Defaults.Unit == "" ||
+				p.Datasource.UID != "${datasource}" ||
+				len(p.Targets) == 0 ||
+				p.GridPos.X+p.GridPos.W > 24 {
+				t.Errorf("%s: a panel needs a description, a unit, the chosen data source, "+
+					"a query and room in its line: %+v", d.Title, p)
 			}
 			for _, q := range p.Targets {
 				for _, m := range regexp.MustCompile(`\$(\w+)`).FindAllStringSubmatch(q.Expr, -1) {

@@ -30,7 +30,9 @@ func TestMissingFields_AreWhatAnOlderDefinitionDrops(t *testing.T) {
 			field = "databases"
 		}
 		unstructured.RemoveNestedField(older, "properties", "spec", "properties", field)
-		unstructured.RemoveNestedField(older, "properties", "status", "properties", "conditions", "items", "properties", "reason")
+		unstructured.RemoveNestedField(
+			older, "properties", "status", "properties", "conditions", "items", "properties", "reason",
+		)
 		want := []string{"spec." + field, "status.conditions.reason"}
 		if d := cmp.Diff(want, MissingFields(own, older)); d != "" {
 			t.Errorf("%s (-want +got)\n%s", crd.GetName(), d)

@@ -55,7 +55,9 @@ func settingsObject(o Options) (*corev1.ConfigMap, error) {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: objectMeta(o, SettingsName),
 		Data: map[string]string{
-			versionKey: version.Get().Version, requestAPIKey: strconv.Itoa(RequestAPI), settingsKey: string(text),
+			versionKey:    version.Get().Version,
+			requestAPIKey: strconv.Itoa(RequestAPI),
+			settingsKey:   string(text),
 		},
 	}, nil
 }
@@ -66,7 +68,8 @@ func ReadSettings(cm *corev1.ConfigMap) (Settings, error) {
 	if text, ok := cm.Data[requestAPIKey]; ok {
 		n, err := strconv.Atoi(text)
 		if err != nil {
-			return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is %q, not a number", cm.Namespace, cm.Name, requestAPIKey, text)
+			return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is %q, not a number",
+				cm.Namespace, cm.Name, requestAPIKey, text)
 		}
 		s.RequestAPI = n
 	}
@@ -75,7 +78,8 @@ func ReadSettings(cm *corev1.ConfigMap) (Settings, error) {
 		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is missing", cm.Namespace, cm.Name, settingsKey)
 	}
 	if err := yaml.UnmarshalStrict([]byte(text), &s.Options); err != nil {
-		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s was written by another version or edited: %w", cm.Namespace, cm.Name, settingsKey, err)
+		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s was written by another version or edited: %w",
+			cm.Namespace, cm.Name, settingsKey, err)
 	}
 	return s, nil
 }

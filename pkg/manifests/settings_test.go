@@ -31,12 +31,19 @@ func TestSettings_BringEveryOptionBack(t *testing.T) {
 	o.WatchNamespaces = []string{"sales"}
 	o.ImagePullSecrets = []string{"mirror"}
 	o.NodeSelector = map[string]string{"pool": "infra"}
-	o.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra", Effect: corev1.TaintEffectNoSchedule}}
+	o.Tolerations = []corev1.Toleration{{
+		Key:      "dedicated",
+		Operator: corev1.TolerationOpEqual,
+		Value:    "infra",
+		Effect:   corev1.TaintEffectNoSchedule,
+	}}
 	o.NetworkPolicy = true
 	o.Monitoring = true
 	o.Patches = []string{"apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: " + Name + "\n"}
 	var cm corev1.ConfigMap
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(find(t, mustRender(t, o), "ConfigMap", SettingsName).Object, &cm); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
+		find(t, mustRender(t, o), "ConfigMap", SettingsName).Object, &cm,
+	); err != nil {
 		t.Fatal(err)
 	}
 	s, err := ReadSettings(&cm)
@@ -96,12 +103,15 @@ spec:
 func TestRender_RefusesPatchesThatMeetNothing(t *testing.T) {
 	t.Parallel()
 	for name, patch := range map[string]string{
-		"another name":        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: other}\n",
-		"another namespace":   "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller, namespace: other}\n",
-		"no name":             "apiVersion: apps/v1\nkind: Deployment\n",
-		"no YAML":             "\t{",
-		"a misspelt field":    "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller}\nspec: {replica: 1}\n",
-		"a type that is none": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller}\nspec: {template: 1}\n",
+		"another name": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: other}\n",
+		"another namespace": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller, " +
+			"namespace: other}\n",
+		"no name": "apiVersion: apps/v1\nkind: Deployment\n",
+		"no YAML": "\t{",
+		"a misspelt field": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller}\n" +
+			"spec: {replica: 1}\n",
+		"a type that is none": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller}\n" +
+			"spec: {template: 1}\n",
 	} {
 		o := Default()
 		o.Patches = []string{patch}
@@ -167,8 +177,13 @@ func TestSetRegistry_KeepsNameTagAndDigest(t *testing.T) {
 func TestImageVersion_IsTheTagOnly(t *testing.T) {
 	t.Parallel()
 	for image, want := range map[string]string{
-		"a/b:1.2.3": "1.2.3", "a/b:v1.2.3": "1.2.3", "a.b:5000/c": "", "a/b@sha256:00": "", "a/b:1@sha256:00": "1",
-		"a/b:" + BuildTag("1.2.3-rc.1", "0123456789abcdef"): "1.2.3-rc.1", "a/b:1.2.3_mine": "1.2.3_mine",
+		"a/b:1.2.3":       "1.2.3",
+		"a/b:v1.2.3":      "1.2.3",
+		"a.b:5000/c":      "",
+		"a/b@sha256:00":   "",
+		"a/b:1@sha256:00": "1",
+		"a/b:" + BuildTag("1.2.3-rc.1", "0123456789abcdef"): "1.2.3-rc.1",
+		"a/b:1.2.3_mine": "1.2.3_mine",
 	} {
 		if got := ImageVersion(image); got != want {
 			t.Errorf("%s: %q", image, got)

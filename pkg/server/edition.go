@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// BeyondEdition says which CPU and memory of a spec its edition does not use, or returns "". Without a version, the tag of the
-// image stands in.
+// BeyondEdition says which CPU and memory of a spec its edition does not use, or returns "". Without a version, the tag
+// of the image stands in.
 func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 	if version == "" {
 		version = ag.VersionOfTag(spec.Image)
@@ -26,7 +26,8 @@ func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 		cpu = spec.Resources.Requests.Cpu()
 	}
 	if e.Cores > 0 && cpu.CmpInt64(e.Cores) > 0 {
-		texts = append(texts, fmt.Sprintf("%s uses at most %d cores, and each server gets %s CPUs", e.Name, e.Cores, cpu))
+		texts = append(texts,
+			fmt.Sprintf("%s uses at most %d cores, and each server gets %s CPUs", e.Name, e.Cores, cpu))
 	}
 	megabytes, err := strconv.ParseInt(spec.MSSQLConf["memory.memorylimitmb"], 10, 32)
 	if err != nil {
@@ -34,7 +35,8 @@ func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 	}
 	// Columnstore and memory-optimized data can each take about another quarter.
 	if memory := megabytes << 20; e.BufferPool > 0 && memory > e.BufferPool*3/2 {
-		texts = append(texts, fmt.Sprintf("%s uses at most %s for its buffer pool, and SQL Server gets %s of memory", e.Name, humanize.Size(e.BufferPool), humanize.Size(memory)))
+		texts = append(texts, fmt.Sprintf("%s uses at most %s for its buffer pool, and SQL Server gets %s of memory",
+			e.Name, humanize.Size(e.BufferPool), humanize.Size(memory)))
 	}
 	return strings.Join(texts, "; ")
 }

@@ -25,7 +25,8 @@ type Problem struct {
 // test reports whether a condition is a problem.
 type test func(View, *metav1.Condition) bool
 
-// problemRows says which conditions are problems, the worst first. A row names the reasons that are none, so a new reason is shown.
+// problemRows says which conditions are problems, the worst first. A row names the reasons that are none,
+// so a new reason is shown.
 var problemRows = []struct {
 	condition       string
 	bad             test
@@ -33,34 +34,157 @@ var problemRows = []struct {
 }{
 	{condition: v1alpha1.ConditionImageReady, bad: isFalse(), topic: "image", fallback: v1alpha1.ReasonImagePullFailed},
 	{condition: v1alpha1.ConditionConfigured, bad: isFalse(), topic: "servers", fallback: "NotConfigured"},
-	{condition: v1alpha1.ConditionBootstrapFailed, bad: isTrue(), topic: "creation", fallback: v1alpha1.ReasonBootstrapAttemptsUsedUp},
-	{condition: v1alpha1.ConditionRestored, bad: isFalse(restoreInOrder...), topic: "restore", fallback: v1alpha1.ReasonServerRestoreBlocked},
+	{
+		condition: v1alpha1.ConditionBootstrapFailed,
+		bad:       isTrue(),
+		topic:     "creation",
+		fallback:  v1alpha1.ReasonBootstrapAttemptsUsedUp,
+	},
+	{
+		condition: v1alpha1.ConditionRestored,
+		bad:       isFalse(restoreInOrder...),
+		topic:     "restore",
+		fallback:  v1alpha1.ReasonServerRestoreBlocked,
+	},
 	{condition: v1alpha1.ConditionAvailable, bad: unavailable, topic: "writes", fallback: ""},
-	{condition: v1alpha1.ConditionFailoverBlocked, bad: isTrue(), topic: "blocked failover", fallback: v1alpha1.ReasonNoSafeCandidate},
-	{condition: v1alpha1.ConditionPrimaryCutOff, bad: isTrue(), topic: "primary", fallback: v1alpha1.ConditionPrimaryCutOff},
-	{condition: v1alpha1.ConditionConfigurationCommitPending, bad: isTrue(), topic: "quorum", fallback: v1alpha1.ConditionConfigurationCommitPending},
-	{condition: v1alpha1.ConditionRecoveryBlocked, bad: isTrue(), topic: "repair", fallback: v1alpha1.ReasonAttemptsUsedUp},
+	{
+		condition: v1alpha1.ConditionFailoverBlocked,
+		bad:       isTrue(),
+		topic:     "blocked failover",
+		fallback:  v1alpha1.ReasonNoSafeCandidate,
+	},
+	{
+		condition: v1alpha1.ConditionPrimaryCutOff,
+		bad:       isTrue(),
+		topic:     "primary",
+		fallback:  v1alpha1.ConditionPrimaryCutOff,
+	},
+	{
+		condition: v1alpha1.ConditionConfigurationCommitPending,
+		bad:       isTrue(),
+		topic:     "quorum",
+		fallback:  v1alpha1.ConditionConfigurationCommitPending,
+	},
+	{
+		condition: v1alpha1.ConditionRecoveryBlocked,
+		bad:       isTrue(),
+		topic:     "repair",
+		fallback:  v1alpha1.ReasonAttemptsUsedUp,
+	},
 	{condition: v1alpha1.ConditionFailoverReady, bad: noSuccessor, topic: "failover", fallback: ""},
-	{condition: v1alpha1.ConditionMoveReady, bad: isFalse(v1alpha1.ReasonPaused), topic: "node loss", fallback: v1alpha1.ReasonMoveBlocked},
-	{condition: v1alpha1.ConditionEncrypted, bad: isFalse(v1alpha1.ReasonEncrypting), topic: "encryption", fallback: v1alpha1.ReasonEncryptionBlocked},
-	{condition: v1alpha1.ConditionBackupsHealthy, bad: isFalse(), topic: "backup health", fallback: v1alpha1.ReasonBackupsFailing},
+	{
+		condition: v1alpha1.ConditionMoveReady,
+		bad:       isFalse(v1alpha1.ReasonPaused),
+		topic:     "node loss",
+		fallback:  v1alpha1.ReasonMoveBlocked,
+	},
+	{
+		condition: v1alpha1.ConditionEncrypted,
+		bad:       isFalse(v1alpha1.ReasonEncrypting),
+		topic:     "encryption",
+		fallback:  v1alpha1.ReasonEncryptionBlocked,
+	},
+	{
+		condition: v1alpha1.ConditionBackupsHealthy,
+		bad:       isFalse(),
+		topic:     "backup health",
+		fallback:  v1alpha1.ReasonBackupsFailing,
+	},
 	{condition: v1alpha1.ConditionLogsBackedUp, bad: isFalse(), topic: "transaction logs", fallback: "LogHeld"},
-	{condition: v1alpha1.ConditionEncryptionKeysInSync, bad: isFalse(), topic: "encryption keys", fallback: v1alpha1.ReasonCertificateMissing},
-	{condition: v1alpha1.ConditionCertificatesCurrent, bad: isFalse(), topic: "certificates in use", fallback: v1alpha1.ReasonCertificateExpires},
-	{condition: v1alpha1.ConditionStoragePressure, bad: isTrue(), topic: "free space", fallback: v1alpha1.ReasonVolumeFilling},
-	{condition: v1alpha1.ConditionUsersHaveLogins, bad: isFalse(), topic: "database users", fallback: v1alpha1.ReasonOrphanedUsers},
-	{condition: v1alpha1.ConditionStorageResizing, bad: isFalse(v1alpha1.ReasonResizeComplete), topic: "expansion", fallback: v1alpha1.ReasonExpansionUnsupported},
-	{condition: v1alpha1.ConditionDatabasesJoined, bad: isFalse(v1alpha1.ReasonJoining), topic: "databases", fallback: v1alpha1.ReasonDatabasesMissing},
-	{condition: v1alpha1.ConditionDatabasesReady, bad: lacksDatabases, topic: "spec.databases", fallback: v1alpha1.ReasonDatabasesMissing},
-	{condition: v1alpha1.ConditionServerObjectsInSync, bad: isFalse(), topic: "logins and jobs", fallback: v1alpha1.ReasonLoginsDiffer},
-	{condition: v1alpha1.ConditionMonitoringLoginReady, bad: isFalse(), topic: "monitoring login", fallback: v1alpha1.ReasonMonitoringLoginBlocked},
-	{condition: v1alpha1.ConditionConfigured, bad: hasFlawedPassword, topic: "password of sa", fallback: v1alpha1.ReasonInvisibleCharacter},
-	{condition: v1alpha1.ConditionMonitoringLoginReady, bad: hasFlawedPassword, topic: "monitoring login", fallback: v1alpha1.ReasonInvisibleCharacter},
-	{condition: v1alpha1.ConditionDirectoryConfigured, bad: isFalse(), topic: "keytab", fallback: v1alpha1.ReasonKeytabUnusable},
-	{condition: v1alpha1.ConditionRollingChange, bad: isTrue(v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled), topic: "rollout", fallback: v1alpha1.ReasonRolloutWaits},
-	{condition: v1alpha1.ConditionDefinitionOutdated, bad: isTrue(), topic: "CRD", fallback: v1alpha1.ReasonDefinitionOutdated},
-	{condition: v1alpha1.ConditionSettingsIgnored, bad: isTrue(), topic: "settings", fallback: v1alpha1.ReasonSettingsIgnored},
-	{condition: v1alpha1.ConditionDegraded, bad: isTrue(), topic: "health", fallback: ""}, // last, because it mostly repeats another row
+	{
+		condition: v1alpha1.ConditionEncryptionKeysInSync,
+		bad:       isFalse(),
+		topic:     "encryption keys",
+		fallback:  v1alpha1.ReasonCertificateMissing,
+	},
+	{
+		condition: v1alpha1.ConditionCertificatesCurrent,
+		bad:       isFalse(),
+		topic:     "certificates in use",
+		fallback:  v1alpha1.ReasonCertificateExpires,
+	},
+	{
+		condition: v1alpha1.ConditionStoragePressure,
+		bad:       isTrue(),
+		topic:     "free space",
+		fallback:  v1alpha1.ReasonVolumeFilling,
+	},
+	{
+		condition: v1alpha1.ConditionUsersHaveLogins,
+		bad:       isFalse(),
+		topic:     "database users",
+		fallback:  v1alpha1.ReasonOrphanedUsers,
+	},
+	{
+		condition: v1alpha1.ConditionStorageResizing,
+		bad:       isFalse(v1alpha1.ReasonResizeComplete),
+		topic:     "expansion",
+		fallback:  v1alpha1.ReasonExpansionUnsupported,
+	},
+	{
+		condition: v1alpha1.ConditionDatabasesJoined,
+		bad:       isFalse(v1alpha1.ReasonJoining),
+		topic:     "databases",
+		fallback:  v1alpha1.ReasonDatabasesMissing,
+	},
+	{
+		condition: v1alpha1.ConditionDatabasesReady,
+		bad:       lacksDatabases,
+		topic:     "spec.databases",
+		fallback:  v1alpha1.ReasonDatabasesMissing,
+	},
+	{
+		condition: v1alpha1.ConditionServerObjectsInSync,
+		bad:       isFalse(),
+		topic:     "logins and jobs",
+		fallback:  v1alpha1.ReasonLoginsDiffer,
+	},
+	{
+		condition: v1alpha1.ConditionMonitoringLoginReady,
+		bad:       isFalse(),
+		topic:     "monitoring login",
+		fallback:  v1alpha1.ReasonMonitoringLoginBlocked,
+	},
+	{
+		condition: v1alpha1.ConditionConfigured,
+		bad:       hasFlawedPassword,
+		topic:     "password of sa",
+		fallback:  v1alpha1.ReasonInvisibleCharacter,
+	},
+	{
+		condition: v1alpha1.ConditionMonitoringLoginReady,
+		bad:       hasFlawedPassword,
+		topic:     "monitoring login",
+		fallback:  v1alpha1.ReasonInvisibleCharacter,
+	},
+	{
+		condition: v1alpha1.ConditionDirectoryConfigured,
+		bad:       isFalse(),
+		topic:     "keytab",
+		fallback:  v1alpha1.ReasonKeytabUnusable,
+	},
+	{
+		condition: v1alpha1.ConditionRollingChange,
+		bad: isTrue(
+			v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled,
+		),
+		topic:    "rollout",
+		fallback: v1alpha1.ReasonRolloutWaits,
+	},
+	{
+		condition: v1alpha1.ConditionDefinitionOutdated,
+		bad:       isTrue(),
+		topic:     "CRD",
+		fallback:  v1alpha1.ReasonDefinitionOutdated,
+	},
+	{
+		condition: v1alpha1.ConditionSettingsIgnored,
+		bad:       isTrue(),
+		topic:     "settings",
+		fallback:  v1alpha1.ReasonSettingsIgnored,
+	},
+	// last, because it mostly repeats another row
+	{condition: v1alpha1.ConditionDegraded, bad: isTrue(), topic: "health", fallback: ""},
 }
 
 // restoreInOrder are the reasons of the condition Restored that need no person.
@@ -77,16 +201,23 @@ func is(status metav1.ConditionStatus, except []string) test {
 
 // unavailable leaves out starts and role changes. Degraded reports those that follow a failure.
 func unavailable(v View, c *metav1.Condition) bool {
-	if slices.Contains([]v1alpha1.Phase{v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked}, v.Status().Phase) {
+	if slices.Contains([]v1alpha1.Phase{
+		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
+	}, v.Status().Phase) {
 		return c.Reason == v1alpha1.ReasonClosedForCutover
 	}
-	starting := append([]string{v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized}, restoreInOrder...)
+	starting := append([]string{
+		v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized,
+	}, restoreInOrder...)
 	return isFalse(starting...)(v, c) || c.Reason == v1alpha1.ReasonCommitsSlow
 }
 
 func noSuccessor(v View, c *metav1.Condition) bool {
 	_, paused := v1alpha1.Paused(v.Meta().Annotations)
-	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) && !paused && len(v.ReplicaNames()) > 1 && meta.IsStatusConditionTrue(v.Status().Conditions, v1alpha1.ConditionAvailable)
+	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) &&
+		!paused &&
+		len(v.ReplicaNames()) > 1 &&
+		meta.IsStatusConditionTrue(v.Status().Conditions, v1alpha1.ConditionAvailable)
 }
 
 func hasFlawedPassword(_ View, c *metav1.Condition) bool {
@@ -105,7 +236,13 @@ func (v View) Problems() []Problem {
 		if c == nil || !row.bad(v, c) || slices.ContainsFunc(all, func(p Problem) bool { return p.covers(c) }) {
 			continue
 		}
-		p := Problem{Condition: c.Type, Reason: cmp.Or(c.Reason, row.fallback), Message: c.Message, Topic: row.topic, Fallback: row.fallback}
+		p := Problem{
+			Condition: c.Type,
+			Reason:    cmp.Or(c.Reason, row.fallback),
+			Message:   c.Message,
+			Topic:     row.topic,
+			Fallback:  row.fallback,
+		}
 		if c.Type == v1alpha1.ConditionFailoverReady {
 			p.Reason = "NotFailoverReady"
 			p.Message = "if the primary fails now, writes stop: " + c.Message
@@ -114,7 +251,8 @@ func (v View) Problems() []Problem {
 	}
 	if v.ForeignKeytab() {
 		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
-		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
+		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
+			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
 		all = append(all, Problem{Reason: "ServicePrincipalMissing", Message: text, Topic: "service principal names"})
 	}
 	return append(all, v.differentBuilds()...)
@@ -126,13 +264,17 @@ func (v View) ForeignKeytab() bool {
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
-		return service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-") || slices.Contains(cmp.Or(v.ServerSpec().TLS, &v1alpha1.TLSSpec{}).DNSNames, host)
+		return service == v.Meta().Name ||
+			strings.HasPrefix(service, v.Meta().Name+"-") ||
+			slices.Contains(cmp.Or(v.ServerSpec().TLS, &v1alpha1.TLSSpec{}).DNSNames, host)
 	})
 }
 
 // covers reports whether a condition only repeats the problem.
 func (p Problem) covers(c *metav1.Condition) bool {
-	if c.Type == v1alpha1.ConditionDegraded && (p.Reason == c.Reason || (p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
+	if c.Type == v1alpha1.ConditionDegraded &&
+		(p.Reason == c.Reason ||
+			(p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
 		return true
 	}
 	return p.Message == c.Message
@@ -160,7 +302,9 @@ func (v View) databaseProblems() (all []Problem) {
 
 func (v View) differentBuilds() []Problem {
 	s := v.Status()
-	if v.Group == nil || s.Version == "" || !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionRollingChange) {
+	if v.Group == nil ||
+		s.Version == "" ||
+		!meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionRollingChange) {
 		return nil
 	}
 	var others []string
@@ -172,11 +316,13 @@ func (v View) differentBuilds() []Problem {
 	if len(others) == 0 {
 		return nil
 	}
-	text := "the primary runs SQL Server " + s.Version + ", but " + strings.Join(others, ", ") + ". Set spec.image to a tag that does not move"
+	text := "the primary runs SQL Server " + s.Version + ", but " + strings.Join(others, ", ") +
+		". Set spec.image to a tag that does not move"
 	return []Problem{{Reason: "DifferentBuilds", Message: text, Topic: "builds"}}
 }
 
-// NoteProblems sets or removes the condition ProblemFound, which kubectl get shows. The rest of the status must be complete.
+// NoteProblems sets or removes the condition ProblemFound, which kubectl get shows. The rest of the
+// status must be complete.
 func (v View) NoteProblems(now time.Time) {
 	var names []string
 	for _, p := range v.Problems() {
@@ -190,7 +336,11 @@ func (v View) NoteProblems(now time.Time) {
 		return
 	}
 	meta.SetStatusCondition(list, metav1.Condition{
-		Type: v1alpha1.ConditionProblemFound, Status: metav1.ConditionTrue, Reason: names[0], Message: strings.Join(names, ","),
-		ObservedGeneration: v.Status().ObservedGeneration, LastTransitionTime: metav1.NewTime(now),
+		Type:               v1alpha1.ConditionProblemFound,
+		Status:             metav1.ConditionTrue,
+		Reason:             names[0],
+		Message:            strings.Join(names, ","),
+		ObservedGeneration: v.Status().ObservedGeneration,
+		LastTransitionTime: metav1.NewTime(now),
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Request returns the request in the annotation of a server, a database or a login. It returns nil if there is none or it cannot
-// be parsed: the operator reports that, and such a request may be replaced.
+// Request returns the request in the annotation of a server, a database or a login. It returns nil if there is none or
+// it cannot be parsed: the operator reports that, and such a request may be replaced.
 func Request(o metav1.Object) *v1alpha1.Request {
 	q, _ := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
 	return q

@@ -1,4 +1,5 @@
-// Package server gives the operator and the plugin one view of an availability group or a standalone instance. It makes no calls.
+// Package server gives the operator and the plugin one view of an availability group or a standalone
+// instance. It makes no calls.
 package server
 
 import (
@@ -8,7 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// View is a group or an instance: one of its fields is set. It copies nothing, so it shows every change of the resource.
+// View is a group or an instance: one of its fields is set. It copies nothing, so it shows every change
+// of the resource.
 type View struct {
 	Group    *v1alpha1.SQLServerAvailabilityGroup
 	Instance *v1alpha1.SQLServerInstance
@@ -100,10 +102,42 @@ type Status struct {
 func (v View) Status() Status {
 	if v.Instance != nil {
 		s := &v.Instance.Status
-		return Status{ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, Reason: s.Reason, Version: s.Version, Image: s.Image, Backup: s.Backup, Restore: s.Restore, RestoreTest: s.RestoreTest, PasswordRotation: s.PasswordRotation, Certificates: s.Certificates, LastRequest: s.LastRequest, Conditions: s.Conditions, Rollout: s.Rollout, Integrity: s.Integrity, Encryption: s.Encryption}
+		return Status{
+			ObservedGeneration: s.ObservedGeneration,
+			Phase:              s.Phase,
+			Reason:             s.Reason,
+			Version:            s.Version,
+			Image:              s.Image,
+			Backup:             s.Backup,
+			Restore:            s.Restore,
+			RestoreTest:        s.RestoreTest,
+			PasswordRotation:   s.PasswordRotation,
+			Certificates:       s.Certificates,
+			LastRequest:        s.LastRequest,
+			Conditions:         s.Conditions,
+			Rollout:            s.Rollout,
+			Integrity:          s.Integrity,
+			Encryption:         s.Encryption,
+		}
 	}
 	s := &v.Group.Status
-	return Status{ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, Reason: s.Reason, Version: s.Version, Image: s.Image, Backup: s.Backup, Restore: s.Restore, RestoreTest: s.RestoreTest, PasswordRotation: s.PasswordRotation, Certificates: s.Certificates, LastRequest: s.LastRequest, Conditions: s.Conditions, Rollout: s.Rollout, Integrity: s.Integrity, Encryption: s.Encryption}
+	return Status{
+		ObservedGeneration: s.ObservedGeneration,
+		Phase:              s.Phase,
+		Reason:             s.Reason,
+		Version:            s.Version,
+		Image:              s.Image,
+		Backup:             s.Backup,
+		Restore:            s.Restore,
+		RestoreTest:        s.RestoreTest,
+		PasswordRotation:   s.PasswordRotation,
+		Certificates:       s.Certificates,
+		LastRequest:        s.LastRequest,
+		Conditions:         s.Conditions,
+		Rollout:            s.Rollout,
+		Integrity:          s.Integrity,
+		Encryption:         s.Encryption,
+	}
 }
 
 // StatusFields points to the fields of the status that the same code writes for both kinds.
@@ -122,8 +156,26 @@ type StatusFields struct {
 func (v View) StatusFields() StatusFields {
 	if v.Instance != nil {
 		s := &v.Instance.Status
-		return StatusFields{Restore: &s.Restore, RestoreTest: &s.RestoreTest, PasswordRotation: &s.PasswordRotation, Certificates: &s.Certificates, LastRequest: &s.LastRequest, Conditions: &s.Conditions, Encryption: &s.Encryption, ActiveDirectory: &s.ActiveDirectory}
+		return StatusFields{
+			Restore:          &s.Restore,
+			RestoreTest:      &s.RestoreTest,
+			PasswordRotation: &s.PasswordRotation,
+			Certificates:     &s.Certificates,
+			LastRequest:      &s.LastRequest,
+			Conditions:       &s.Conditions,
+			Encryption:       &s.Encryption,
+			ActiveDirectory:  &s.ActiveDirectory,
+		}
 	}
 	s := &v.Group.Status
-	return StatusFields{Restore: &s.Restore, RestoreTest: &s.RestoreTest, PasswordRotation: &s.PasswordRotation, Certificates: &s.Certificates, LastRequest: &s.LastRequest, Conditions: &s.Conditions, Encryption: &s.Encryption, ActiveDirectory: &s.ActiveDirectory}
+	return StatusFields{
+		Restore:          &s.Restore,
+		RestoreTest:      &s.RestoreTest,
+		PasswordRotation: &s.PasswordRotation,
+		Certificates:     &s.Certificates,
+		LastRequest:      &s.LastRequest,
+		Conditions:       &s.Conditions,
+		Encryption:       &s.Encryption,
+		ActiveDirectory:  &s.ActiveDirectory,
+	}
 }

@@ -31,8 +31,13 @@ func Get() Info { return get() }
 var get = sync.OnceValue(read)
 
 func read() Info {
-	i := Info{Version: version, Commit: commit, Date: date,
-		GoVersion: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	i := Info{
+		Version:   version,
+		Commit:    commit,
+		Date:      date,
+		GoVersion: runtime.Version(),
+		Platform:  runtime.GOOS + "/" + runtime.GOARCH,
+	}
 	if bi, ok := debug.ReadBuildInfo(); ok && i.Commit == "" {
 		i.fill(bi)
 	}

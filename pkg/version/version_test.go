@@ -13,13 +13,33 @@ func TestABuildKnowsItsVersionHoweverItWasMade(t *testing.T) {
 		settings        []debug.BuildSetting
 		version, commit string
 	}{
-		"go install at a release":      {module: "v0.9.1", settings: nil, version: "0.9.1", commit: ""},
-		"go install at a candidate":    {module: "v0.9.1-rc.1", settings: nil, version: "0.9.1-rc.1", commit: ""},
-		"go install at a commit":       {module: "v0.9.2-0.20260301120000-0123456789ab", settings: nil, version: "0.0.0", commit: "0123456789ab"},
-		"go install before any tag":    {module: "v0.0.0-20260301120000-0123456789ab", settings: nil, version: "0.0.0", commit: "0123456789ab"},
-		"go build in a checkout":       {module: "v0.9.2-0.20260301120000-0123456789ab+dirty", settings: checkout, version: "0.0.0", commit: "0123456789abcdef"},
-		"go build without a checkout":  {module: "(devel)", settings: nil, version: "0.0.0", commit: ""},
-		"go build at a tag, checkouts": {module: "v0.9.1", settings: checkout, version: "0.0.0", commit: "0123456789abcdef"},
+		"go install at a release":   {module: "v0.9.1", settings: nil, version: "0.9.1", commit: ""},
+		"go install at a candidate": {module: "v0.9.1-rc.1", settings: nil, version: "0.9.1-rc.1", commit: ""},
+		"go install at a commit": {
+			module:   "v0.9.2-0.20260301120000-0123456789ab",
+			settings: nil,
+			version:  "0.0.0",
+			commit:   "0123456789ab",
+		},
+		"go install before any tag": {
+			module:   "v0.0.0-20260301120000-0123456789ab",
+			settings: nil,
+			version:  "0.0.0",
+			commit:   "0123456789ab",
+		},
+		"go build in a checkout": {
+			module:   "v0.9.2-0.20260301120000-0123456789ab+dirty",
+			settings: checkout,
+			version:  "0.0.0",
+			commit:   "0123456789abcdef",
+		},
+		"go build without a checkout": {module: "(devel)", settings: nil, version: "0.0.0", commit: ""},
+		"go build at a tag, checkouts": {
+			module:   "v0.9.1",
+			settings: checkout,
+			version:  "0.0.0",
+			commit:   "0123456789abcdef",
+		},
 	} {
 		i := Info{Version: "0.0.0"}
 		i.fill(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings})

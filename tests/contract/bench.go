@@ -141,7 +141,8 @@ func (l *line) cut() {
 func (b *Bench) dial(ctx context.Context, i int, user, password string) (*Session, error) {
 	l := &line{}
 	c, err := (&mssql.Dialer{Net: l, AppName: "contract"}).Dial(ctx, b.Servers[i].Address(), mssql.Login{
-		User: user, Password: func(context.Context) (string, error) { return password, nil },
+		User:     user,
+		Password: func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
 		return nil, err
@@ -394,7 +395,12 @@ func (b *Bench) Make(g Group) *AG {
 	if a.n == 0 {
 		a.n = len(b.Servers)
 	}
-	b.Do(0, tsql.CreateGroup(tsql.Group{Name: a.Name, External: !g.None, Lease: g.Lease, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+	b.Do(0, tsql.CreateGroup(tsql.Group{
+		Name:     a.Name,
+		External: !g.None,
+		Lease:    g.Lease,
+		First:    b.Replica(0, ag.ModeSynchronous),
+	}, time.Time{}))
 	if g.Lease > 0 {
 		defer a.renewing()()
 	}
@@ -481,7 +487,13 @@ func (a *AG) enter(i int, external bool) {
 // NewDatabase makes a database that a group takes, with one table, on server i.
 func (b *Bench) NewDatabase(i int) string {
 	name := b.Unique("db")
-	b.Do(i, "CREATE DATABASE "+tsql.Ident(name), tsql.SetRecoveryFull(name), tsql.BackupToNull(name), "CREATE TABLE "+tsql.Ident(name)+".dbo.t (v int)")
+	b.Do(
+		i,
+		"CREATE DATABASE "+tsql.Ident(name),
+		tsql.SetRecoveryFull(name),
+		tsql.BackupToNull(name),
+		"CREATE TABLE "+tsql.Ident(name)+".dbo.t (v int)",
+	)
 	return name
 }
 
@@ -498,9 +510,12 @@ func (a *AG) InStep() {
 	if len(a.Databases) == 0 {
 		return
 	}
-	behind := "SELECT COUNT(*) FROM sys.availability_replicas r JOIN sys.availability_groups g ON g.group_id = r.group_id JOIN sys.availability_databases_cluster d ON d.group_id = g.group_id" +
-		" LEFT JOIN sys.dm_hadr_database_replica_states s ON s.replica_id = r.replica_id AND s.group_database_id = d.group_database_id" +
-		" WHERE r.availability_mode = 1 AND (s.synchronization_state IS NULL OR s.synchronization_state <> 2) AND g.name = " + tsql.Literal(a.Name)
+	behind := "SELECT COUNT(*) FROM sys.availability_replicas r JOIN sys.availability_groups g ON g.group_id = " +
+		"r.group_id JOIN sys.availability_databases_cluster d ON d.group_id = g.group_id" +
+		" LEFT JOIN sys.dm_hadr_database_replica_states s ON s.replica_id = r.replica_id AND s.group_database_id = " +
+		"d.group_database_id" +
+		" WHERE r.availability_mode = 1 AND (s.synchronization_state IS NULL OR s.synchronization_state <> " +
+		"2) AND g.name = " + tsql.Literal(a.Name)
 	p := a.Primary()
 	a.b.Until("all copies are SYNCHRONIZED", func() bool {
 		if a.b.Peek(p, behind) == "0" {
@@ -515,20 +530,28 @@ func (a *AG) InStep() {
 
 // Own reads a column of the replica's own row in the view of replica states.
 func (a *AG) Own(i int, column string) string {
-	return a.b.Peek(i, "SELECT rs."+column+" FROM sys.dm_hadr_availability_replica_states rs JOIN sys.availability_groups g ON g.group_id = rs.group_id WHERE rs.is_local = 1 AND g.name = "+tsql.Literal(a.Name))
+	return a.b.Peek(i,
+		"SELECT rs."+column+" FROM sys.dm_hadr_availability_replica_states rs JOIN sys.availability_groups g ON "+
+			"g.group_id = rs.group_id WHERE rs.is_local = 1 AND g.name = "+tsql.Literal(a.Name))
 }
 
 // Seen reads how server i sees the replica on server j.
 func (a *AG) Seen(i, j int, column string) string {
-	return a.b.Peek(i, "SELECT rs."+column+" FROM sys.dm_hadr_availability_replica_states rs JOIN sys.availability_replicas r ON r.replica_id = rs.replica_id"+
-		" JOIN sys.availability_groups g ON g.group_id = r.group_id WHERE g.name = "+tsql.Literal(a.Name)+" AND r.replica_server_name = "+tsql.Literal(a.b.Servers[j].Name()))
+	return a.b.Peek(i,
+		"SELECT rs."+column+" FROM sys.dm_hadr_availability_replica_states rs JOIN sys.availability_replicas r ON "+
+			"r.replica_id = rs.replica_id"+
+			" JOIN sys.availability_groups g ON g.group_id = r.group_id WHERE g.name = "+tsql.Literal(a.Name)+
+			" AND r.replica_server_name = "+tsql.Literal(a.b.Servers[j].Name()))
 }
 
 // Copy reads how server i sees the copy of the first database on server j.
 func (a *AG) Copy(i, j int, column string) string {
-	return a.b.Peek(i, "SELECT CONVERT(nvarchar(60), s."+column+") FROM sys.dm_hadr_database_replica_states s JOIN sys.availability_replicas r ON r.replica_id = s.replica_id"+
-		" JOIN sys.availability_databases_cluster d ON d.group_database_id = s.group_database_id WHERE d.database_name = "+tsql.Literal(a.Databases[0])+
-		" AND r.replica_server_name = "+tsql.Literal(a.b.Servers[j].Name()))
+	return a.b.Peek(i,
+		"SELECT CONVERT(nvarchar(60), s."+column+") FROM sys.dm_hadr_database_replica_states s JOIN "+
+			"sys.availability_replicas r ON r.replica_id = s.replica_id"+
+			" JOIN sys.availability_databases_cluster d ON d.group_database_id = s.group_database_id WHERE "+
+			"d.database_name = "+tsql.Literal(a.Databases[0])+
+			" AND r.replica_server_name = "+tsql.Literal(a.b.Servers[j].Name()))
 }
 
 // Role of the replica on server i: PRIMARY, SECONDARY, RESOLVING, no row, or empty when the server is away.
@@ -618,7 +641,12 @@ func (b *Bench) prepare() {
 		now, express := time.Now(), b.Get(i, "SELECT CONVERT(int, SERVERPROPERTY('EngineEdition'))") == "4"
 		r := b.As(i, productLogin, productPassword,
 			tsql.CreateCertificate(certificate(i), s.Name(), now.AddDate(0, 0, -2), now.AddDate(10, 0, 0)),
-			tsql.CreateEndpoint(tsql.Endpoint{Name: "mirroring", Port: s.EndpointPort(), Certificate: certificate(i), Witness: express}),
+			tsql.CreateEndpoint(tsql.Endpoint{
+				Name:        "mirroring",
+				Port:        s.EndpointPort(),
+				Certificate: certificate(i),
+				Witness:     express,
+			}),
 			tsql.ExportCertificate(certificate(i)))
 		if !r.OK() {
 			b.Stop("make the endpoint: %v", r.Err)
@@ -630,7 +658,8 @@ func (b *Bench) prepare() {
 			if i == j {
 				continue
 			}
-			if r := b.As(i, productLogin, productPassword, tsql.TrustCertificate(certificate(j), public[j], "mirroring")); !r.OK() {
+			if r := b.As(i, productLogin, productPassword,
+				tsql.TrustCertificate(certificate(j), public[j], "mirroring")); !r.OK() {
 				b.Stop("trust a peer: %v", r.Err)
 			}
 		}

@@ -17,7 +17,10 @@ func Topics() []Topic {
 		{Name: "Availability groups", Claims: groups()},
 		{Name: "Who must answer before a commit is acknowledged", Claims: commits()},
 		{Name: "Roles, leases and links", Claims: roles()},
-		{Name: "Backup, restore and databases that join", Claims: slices.Concat(backups(), restores(), sets(), branches(), imports())},
+		{
+			Name:   "Backup, restore and databases that join",
+			Claims: slices.Concat(backups(), restores(), sets(), branches(), imports()),
+		},
 		{Name: "Copies and how they are made", Claims: slices.Concat(copies(), suspensions())},
 		{Name: "Encrypted databases", Claims: append(encryption(), declaredEncryption()...)},
 		{Name: "Master keys", Claims: masterKeys()},
@@ -27,7 +30,10 @@ func Topics() []Topic {
 		{Name: "Logins, server roles and users", Claims: slices.Concat(logins(), accounts())},
 		{Name: "Windows logins", Claims: withoutDomain()},
 		{Name: "Whose rights code has, and what text means", Claims: confinement()},
-		{Name: "What stays on the server: owners, jobs, messages", Claims: slices.Concat(owners(), temporaryOwners(), jobs())},
+		{
+			Name:   "What stays on the server: owners, jobs, messages",
+			Claims: slices.Concat(owners(), temporaryOwners(), jobs()),
+		},
 		{Name: "Images, settings and editions", Claims: slices.Concat(images(), editions())},
 		{Name: "Read-only routing", Claims: routing()},
 		{Name: "Options of sp_configure", Claims: options()},

@@ -26,16 +26,21 @@ func (a *AG) failOver(force bool) {
 func (b *Bench) longBackup(d string) <-chan Reply {
 	if !b.Try(0, "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'2000000'").OK() { // a real server needs pages
 		b.Do(0, "CREATE TABLE "+d+".dbo.pages (v char(8000) NOT NULL DEFAULT '')",
-			"INSERT INTO "+d+".dbo.pages (v) SELECT TOP (60000) 'x' FROM sys.all_columns a CROSS JOIN sys.all_columns b", "BACKUP LOG "+d+" TO DISK = N'NUL'")
+			"INSERT INTO "+d+".dbo.pages (v) SELECT TOP (60000) 'x' FROM sys.all_columns a CROSS JOIN "+
+				"sys.all_columns b", "BACKUP LOG "+d+" TO DISK = N'NUL'")
 	}
-	answer := b.background(0, b.longer(time.Minute), "BACKUP DATABASE "+d+" TO DISK = N'"+b.file(0, d+".bak")+"' WITH CHECKSUM, BUFFERCOUNT = 1, MAXTRANSFERSIZE = 65536")
+	answer := b.background(0, b.longer(time.Minute),
+		"BACKUP DATABASE "+d+" TO DISK = N'"+b.file(0, d+".bak")+
+			"' WITH CHECKSUM, BUFFERCOUNT = 1, MAXTRANSFERSIZE = 65536")
 	b.Until("the backup runs", func() bool { return b.backingUp() != "" })
 	return answer
 }
 
 // backingUp is the session of server 0 whose full backup is under way; empty if there is none.
 func (b *Bench) backingUp() string {
-	return b.Peek(0, "SELECT ISNULL(CONVERT(varchar(10), MAX(session_id)), '') FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE' AND percent_complete > 0")
+	return b.Peek(0,
+		"SELECT ISNULL(CONVERT(varchar(10), MAX(session_id)), '') FROM sys.dm_exec_requests WHERE command = N'BACKUP "+
+			"DATABASE' AND percent_complete > 0")
 }
 
 // block is an LSN without its slot, padded so that it compares as text.
@@ -47,8 +52,14 @@ func block(lsn string) string {
 func branches() []Claim {
 	return []Claim{
 		{
-			ID: "failover-forks", Says: "Does a failover without FORCE start a recovery fork?", Source: "design of backups", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "FailoverForks=false"}, {Reading: "yes", Setting: "FailoverForks=true"}},
+			ID:      "failover-forks",
+			Says:    "Does a failover without FORCE start a recovery fork?",
+			Source:  "design of backups",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "FailoverForks=false"},
+				{Reading: "yes", Setting: "FailoverForks=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				before := b.recoveryStatus(0, a.Databases[0], "recovery_fork_guid")
@@ -60,8 +71,14 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "log-across-force", Says: "Does a log backup that crosses a forced failover restore onto an older full backup?", Source: "design of backups", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "ForkNeedsDataBackup=false"}, {Reading: "no", Setting: "ForkNeedsDataBackup=true"}},
+			ID:      "log-across-force",
+			Says:    "Does a log backup that crosses a forced failover restore onto an older full backup?",
+			Source:  "design of backups",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "ForkNeedsDataBackup=false"},
+				{Reading: "no", Setting: "ForkNeedsDataBackup=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -80,8 +97,16 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "recovery-lsn", Says: "Where is the block of a new primary's `recovery_lsn`, beside the log backups before and after the failover?", Source: "design of backups", Servers: 3,
-			Readings: []Choice{{Reading: "after both", Setting: "RecoveryLSNShown=false"}, {Reading: "between their ends", Setting: "RecoveryLSNShown=true"}, {Reading: "before both", Setting: "RecoveryLSNBehind=true"}},
+			ID: "recovery-lsn",
+			Says: "Where is the block of a new primary's `recovery_lsn`, beside the log backups before and " +
+				"after the failover?",
+			Source:  "design of backups",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "after both", Setting: "RecoveryLSNShown=false"},
+				{Reading: "between their ends", Setting: "RecoveryLSNShown=true"},
+				{Reading: "before both", Setting: "RecoveryLSNBehind=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				d := a.Databases[0]
@@ -103,8 +128,15 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "hardened-block", Says: "Which block does `last_hardened_lsn` name on a secondary that was taken OFFLINE, beside the fork point of its promotion?", Source: "design of backups", Servers: 2,
-			Readings: []Choice{{Reading: "the next one", Setting: "HardenedIsLastBlock=false"}, {Reading: "its last one", Setting: "HardenedIsLastBlock=true"}},
+			ID: "hardened-block",
+			Says: "Which block does `last_hardened_lsn` name on a secondary that was taken OFFLINE, " +
+				"beside the fork point of its promotion?",
+			Source:  "design of backups",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "the next one", Setting: "HardenedIsLastBlock=false"},
+				{Reading: "its last one", Setting: "HardenedIsLastBlock=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				a.Writes(0)
@@ -123,7 +155,10 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "mark-follows-log", Says: "`last_log_backup_lsn` of a secondary does not name a backup of log that it lacks", Source: "design of backups", Servers: 2,
+			ID:      "mark-follows-log",
+			Says:    "`last_log_backup_lsn` of a secondary does not name a backup of log that it lacks",
+			Source:  "design of backups",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -131,11 +166,17 @@ func branches() []Claim {
 				a.Writes(0)
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+".trn")))
 				end := b.newest(0, d, "last_lsn")
-				return either(!b.Soon(2*time.Second, func() bool { return b.recoveryStatus(1, d, "last_log_backup_lsn") == end }), "")
+				return either(!b.Soon(2*time.Second, func() bool {
+					return b.recoveryStatus(1, d, "last_log_backup_lsn") == end
+				}), "")
 			},
 		},
 		{
-			ID: "marks-travel", Says: "A new primary knows the differential base of the old one, and its first log backup begins where the last one ended", Source: "field guide 2 §17.4", Servers: 3,
+			ID: "marks-travel",
+			Says: "A new primary knows the differential base of the old one, and its first log backup begins " +
+				"where the last one ended",
+			Source:  "field guide 2 §17.4",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				d := a.Databases[0]
@@ -151,14 +192,23 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "log-during-full", Says: "What happens to a log backup on a secondary while the primary takes a full backup?", Source: "design of backups", Servers: 2, Own: true,
-			Readings: []Choice{{Reading: "it runs", Setting: "LogBackupWaitsForFull=false"}, {Reading: "it waits", Setting: "LogBackupWaitsForFull=true"}, {Reading: "it is refused", Setting: "LogBackupRefusedDuringFull=true"}},
+			ID:      "log-during-full",
+			Says:    "What happens to a log backup on a secondary while the primary takes a full backup?",
+			Source:  "design of backups",
+			Servers: 2,
+			Own:     true,
+			Readings: []Choice{
+				{Reading: "it runs", Setting: "LogBackupWaitsForFull=false"},
+				{Reading: "it waits", Setting: "LogBackupWaitsForFull=true"},
+				{Reading: "it is refused", Setting: "LogBackupRefusedDuringFull=true"},
+			},
 			Try: func(b *Bench) Answer {
 				d := b.Make(Group{Replicas: 2, Databases: 1}).Databases[0]
 				full := b.longBackup(d)
 				log := b.Try(1, "BACKUP LOG "+d+" TO DISK = N'NUL'")
 				beside := b.backingUp() != ""
-				for try := 0; try < 20 && log.OK() && b.backingUp() != ""; try++ { // the secondary may not have heard of the full backup yet
+				// the secondary may not have heard of the full backup yet
+				for try := 0; try < 20 && log.OK() && b.backingUp() != ""; try++ {
 					log = b.Try(1, "BACKUP LOG "+d+" TO DISK = N'NUL'")
 				}
 				switch r := <-full; {
@@ -173,20 +223,31 @@ func branches() []Claim {
 			},
 		},
 		{
-			ID: "killed-backup", Says: "A full backup that is killed leaves no row in msdb, the old differential base, and a file that is not valid", Source: "field guide 2 §17.8", Own: true,
+			ID: "killed-backup",
+			Says: "A full backup that is killed leaves no row in msdb, the old differential base, " +
+				"and a file that is not valid",
+			Source: "field guide 2 §17.8",
+			Own:    true,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				base := b.dataFile(0, d, "differential_base_guid")
 				full := b.longBackup(d)
 				b.Do(0, "KILL "+b.backingUp())
 				<-full
-				rows := b.Number(0, "SELECT COUNT(*) FROM msdb.dbo.backupset WHERE type = 'D' AND database_name = N'"+d+"'")
-				kept, verify := b.dataFile(0, d, "differential_base_guid") == base, b.Try(0, "RESTORE VERIFYONLY FROM DISK = N'"+b.file(0, d+".bak")+"'")
-				return either(rows == 1 && kept && !verify.OK(), "new rows: %d; base kept: %t; VERIFYONLY: %v", rows-1, kept, verify)
+				rows := b.Number(0,
+					"SELECT COUNT(*) FROM msdb.dbo.backupset WHERE type = 'D' AND database_name = N'"+d+"'")
+				kept, verify := b.dataFile(0, d, "differential_base_guid") == base, b.Try(0,
+					"RESTORE VERIFYONLY FROM DISK = N'"+b.file(0, d+".bak")+"'")
+				return either(rows == 1 && kept && !verify.OK(), "new rows: %d; base kept: %t; VERIFYONLY: %v",
+					rows-1, kept, verify)
 			},
 		},
 		{
-			ID: "join-needs-log", Says: "A copy that was restored from a later full backup alone is refused with 1478, and joins once it has the next log backup", Source: "field guide §1.11", Servers: 2,
+			ID: "join-needs-log",
+			Says: "A copy that was restored from a later full backup alone is refused with 1478, " +
+				"and joins once it has the next log backup",
+			Source:  "field guide §1.11",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Servers[1].Name())[0]) // MANUAL
@@ -197,7 +258,10 @@ func branches() []Claim {
 				b.Do(1, r.full("NORECOVERY"))
 				join := "ALTER DATABASE " + d + " SET HADR AVAILABILITY GROUP = " + tsql.Ident(a.Name)
 				var early Reply
-				b.Until("the secondary knows of the database", func() bool { early = b.Try(1, join); return !early.Has(41148) })
+				b.Until("the secondary knows of the database", func() bool {
+					early = b.Try(1, join)
+					return !early.Has(41148)
+				})
 				if early.OK() {
 					return either(false, "it joins without a log backup")
 				}

@@ -16,19 +16,30 @@ func insideFacts() []Claim {
 	const source = "field guide 2, 16.3"
 	return []Claim{
 		{
-			ID: "contained-views", Says: "Inside, sys.databases has the group's databases and tempdb, and the session has the id of the group; outside it has NULL", Source: source, From: 16,
+			ID: "contained-views",
+			Says: "Inside, sys.databases has the group's databases and tempdb, and the session has the id of the " +
+				"group; outside it has NULL",
+			Source: source,
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				b.NewDatabase(0)
-				const query = "SELECT CONCAT((SELECT COUNT(*) FROM sys.databases), N' ', (SELECT COUNT(*) FROM sys.dm_exec_sessions s" +
-					" JOIN sys.availability_groups g ON g.group_id = s.contained_availability_group_id WHERE s.session_id = @@SPID AND g.is_contained = 1))"
+				const query = "SELECT CONCAT((SELECT COUNT(*) FROM sys.databases), N' ', " +
+					"(SELECT COUNT(*) FROM sys.dm_exec_sessions s" +
+					" JOIN sys.availability_groups g ON g.group_id = s.contained_availability_group_id WHERE " +
+					"s.session_id = @@SPID AND g.is_contained = 1))"
 				inside, r := b.Enter(0, a.AddDatabase(), "sa", saPassword, query)
 				outside := b.Get(0, query)
-				return either(inside == "4 1" && outside == "8 0", "%v; databases and groups inside: %s; outside: %s", r, inside, outside)
+				return either(inside == "4 1" && outside == "8 0", "%v; databases and groups inside: %s; outside: %s",
+					r, inside, outside)
 			},
 		},
 		{
-			ID: "contained-administrators", Says: "Of the logins of the instance, a new contained group has the members of sysadmin, with their passwords and SIDs", Source: "field guide 2, 16.1", From: 16,
+			ID: "contained-administrators",
+			Says: "Of the logins of the instance, a new contained group has the members of sysadmin, " +
+				"with their passwords and SIDs",
+			Source: "field guide 2, 16.1",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				admin := b.Unique("admin")
 				other := b.Unique("person")
@@ -37,15 +48,23 @@ func insideFacts() []Claim {
 				sid := "SELECT CONVERT(varchar(100), SUSER_SID(N'" + admin + "'), 1)"
 				seen, first := b.Enter(0, a.inside(), admin, productPassword, sid)
 				_, second := b.Enter(0, a.inside(), other, productPassword, "SELECT 1")
-				return either(first.OK() && seen == b.Get(0, sid) && second.Has(18456), "the member: %v; another: %v", first, second)
+				return either(first.OK() && seen == b.Get(0, sid) && second.Has(18456), "the member: %v; another: %v",
+					first, second)
 			},
 		},
 		{
-			ID: "contained-refusals", Says: "Inside, CREATE DATABASE, ALTER AVAILABILITY GROUP and a change with sp_configure are refused", Source: source, From: 16,
+			ID:     "contained-refusals",
+			Says:   "Inside, CREATE DATABASE, ALTER AVAILABILITY GROUP and a change with sp_configure are refused",
+			Source: source,
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				var accepted []string
-				for _, batch := range []string{"CREATE DATABASE " + b.Unique("db"), "ALTER AVAILABILITY GROUP " + a.Name + " SET (DB_FAILOVER = ON)", "EXEC sp_configure 'show advanced options', 0"} {
+				for _, batch := range []string{
+					"CREATE DATABASE " + b.Unique("db"),
+					"ALTER AVAILABILITY GROUP " + a.Name + " SET (DB_FAILOVER = ON)",
+					"EXEC sp_configure 'show advanced options', 0",
+				} {
 					if _, r := b.Enter(0, a.inside(), "sa", saPassword, batch); r.OK() || r.Silent() {
 						accepted = append(accepted, strings.Join(strings.Fields(batch)[:2], " "))
 					}
@@ -54,14 +73,21 @@ func insideFacts() []Claim {
 			},
 		},
 		{
-			ID: "contained-keeps-master", Says: "The master of a contained group cannot be removed from it (47135)", Source: "field guide 2, 16.2", From: 16,
+			ID:     "contained-keeps-master",
+			Says:   "The master of a contained group cannot be removed from it (47135)",
+			Source: "field guide 2, 16.2",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				return refused(b.Try(0, "ALTER AVAILABILITY GROUP "+a.Name+" REMOVE DATABASE "+a.inside()), 47135)
 			},
 		},
 		{
-			ID: "contained-restored", Says: "A login and a job are back after GROUP_master and GROUP_msdb were restored and the group was made with REUSE_SYSTEM_DATABASES", Source: "field guide 2, 16.4", From: 16,
+			ID: "contained-restored",
+			Says: "A login and a job are back after GROUP_master and GROUP_msdb were restored and the group was " +
+				"made with REUSE_SYSTEM_DATABASES",
+			Source: "field guide 2, 16.4",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				u := b.Unique("person")
@@ -77,7 +103,8 @@ func insideFacts() []Claim {
 				}
 				b.Do(0, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				_, login := b.Enter(0, a.inside(), u, productPassword, "SELECT 1")
-				jobs, _ := b.Enter(0, a.inside(), "sa", saPassword, "SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'j'")
+				jobs, _ := b.Enter(0, a.inside(), "sa", saPassword,
+					"SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'j'")
 				return either(login.OK() && jobs == "1", "the login: %v; jobs: %s", login, jobs)
 			},
 		},
@@ -94,8 +121,15 @@ func insideQuestions() []Claim {
 	}
 	return []Claim{
 		{
-			ID: "contained-use", Says: "Does a login of the instance get into a database of a contained group with USE, if it has a user there?", Source: "field guide 2, 16.1 and 16.3", From: 16,
-			Readings: []Choice{{Reading: "no", Setting: "ContainedOpenToUse=false"}, {Reading: "yes", Setting: "ContainedOpenToUse=true"}},
+			ID: "contained-use",
+			Says: "Does a login of the instance get into a database of a contained group with USE, " +
+				"if it has a user there?",
+			Source: "field guide 2, 16.1 and 16.3",
+			From:   16,
+			Readings: []Choice{
+				{Reading: "no", Setting: "ContainedOpenToUse=false"},
+				{Reading: "yes", Setting: "ContainedOpenToUse=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				u := b.Unique("person")
@@ -105,19 +139,33 @@ func insideQuestions() []Claim {
 			},
 		},
 		{
-			ID: "contained-reuse-administrators", Says: "Does REUSE_SYSTEM_DATABASES copy the members of sysadmin into the group again?", Source: "field guide 2, 16.1 and 16.4", From: 16,
-			Readings: []Choice{{Reading: "no", Setting: "ReuseCopiesAdministrators=false"}, {Reading: "yes", Setting: "ReuseCopiesAdministrators=true"}},
+			ID:     "contained-reuse-administrators",
+			Says:   "Does REUSE_SYSTEM_DATABASES copy the members of sysadmin into the group again?",
+			Source: "field guide 2, 16.1 and 16.4",
+			From:   16,
+			Readings: []Choice{
+				{Reading: "no", Setting: "ReuseCopiesAdministrators=false"},
+				{Reading: "yes", Setting: "ReuseCopiesAdministrators=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				u := b.Unique("admin")
-				b.Do(0, tsql.DropGroup(a.Name), newLogin(u), "ALTER SERVER ROLE sysadmin ADD MEMBER "+u, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
+				b.Do(0, tsql.DropGroup(a.Name), newLogin(u), "ALTER SERVER ROLE sysadmin ADD MEMBER "+u,
+					a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				_, r := b.Enter(0, a.inside(), u, productPassword, "SELECT 1")
 				return yesIfOK(r)
 			},
 		},
 		{
-			ID: "contained-join-with-databases", Says: "Can a server that has a user database join a contained group?", Source: "field guide 2, 16.2 (47126)", Servers: 2, From: 16,
-			Readings: []Choice{{Reading: "yes", Setting: "ContainedJoinsEmpty=false"}, {Reading: "no", Setting: "ContainedJoinsEmpty=true"}},
+			ID:      "contained-join-with-databases",
+			Says:    "Can a server that has a user database join a contained group?",
+			Source:  "field guide 2, 16.2 (47126)",
+			Servers: 2,
+			From:    16,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "ContainedJoinsEmpty=false"},
+				{Reading: "no", Setting: "ContainedJoinsEmpty=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				b.NewDatabase(1)

@@ -15,8 +15,11 @@ import (
 func copies() []Claim {
 	return []Claim{
 		{
-			ID: "seat-while-seeding", Says: "SET (ROLE = SECONDARY) ends a seeding that runs; it begins again", Source: "field guide, row 23", Servers: 2,
-			Env: slowSeeding,
+			ID:      "seat-while-seeding",
+			Says:    "SET (ROLE = SECONDARY) ends a seeding that runs; it begins again",
+			Source:  "field guide, row 23",
+			Servers: 2,
+			Env:     slowSeeding,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Seeding(1)
@@ -32,23 +35,33 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "seeding-stops", Says: "After DENY CREATE ANY DATABASE, SEEDING_MODE = MANUAL ends a seeding and AUTOMATIC begins none", Source: "Microsoft, on automatic seeding", Servers: 2,
-			Env: slowSeeding,
+			ID:      "seeding-stops",
+			Says:    "After DENY CREATE ANY DATABASE, SEEDING_MODE = MANUAL ends a seeding and AUTOMATIC begins none",
+			Source:  "Microsoft, on automatic seeding",
+			Servers: 2,
+			Env:     slowSeeding,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Seeding(1)
 				b.Do(1, tsql.DenyCreateAnyDatabase(a.Name))
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Servers[1].Name())...)
 				ended := b.Soon(patience, func() bool {
-					return b.Peek(0, "SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE end_time_utc IS NULL") == "0"
+					return b.Peek(0,
+						"SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE end_time_utc IS NULL") == "0"
 				})
 				return either(ended && !a.has(1, d), "ends: %t; a copy: %t", ended, a.has(1, d))
 			},
 		},
 		{
-			ID: "seeding-of-the-dead", Says: "Does a seeding end by itself whose primary has died?", Source: "real servers 1.1 no. 3", Servers: 3,
-			Env:      slowSeeding,
-			Readings: []Choice{{Reading: "yes, it begins again", Setting: "SeedingHangs=false"}, {Reading: "not before SEEDING_MODE changes", Setting: "SeedingHangs=true"}},
+			ID:      "seeding-of-the-dead",
+			Says:    "Does a seeding end by itself whose primary has died?",
+			Source:  "real servers 1.1 no. 3",
+			Servers: 3,
+			Env:     slowSeeding,
+			Readings: []Choice{
+				{Reading: "yes, it begins again", Setting: "SeedingHangs=false"},
+				{Reading: "not before SEEDING_MODE changes", Setting: "SeedingHangs=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Large()
@@ -79,13 +92,21 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "seeding-address", Says: "How does sys.dm_hadr_physical_seeding_stats call the server at the other end?", Source: "columns (a) 9", Servers: 2,
-			Env:      slowSeeding,
-			Readings: []Choice{{Reading: "by its endpoint's URL", Setting: "SeedingNamesServer=false"}, {Reading: "by its name", Setting: "SeedingNamesServer=true"}},
+			ID:      "seeding-address",
+			Says:    "How does sys.dm_hadr_physical_seeding_stats call the server at the other end?",
+			Source:  "columns (a) 9",
+			Servers: 2,
+			Env:     slowSeeding,
+			Readings: []Choice{
+				{Reading: "by its endpoint's URL", Setting: "SeedingNamesServer=false"},
+				{Reading: "by its name", Setting: "SeedingNamesServer=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Seeding(1)
-				switch other := b.Get(0, "SELECT remote_machine_name FROM sys.dm_hadr_physical_seeding_stats WHERE local_database_name = "+tsql.Literal(d)); {
+				switch other := b.Get(0,
+					"SELECT remote_machine_name FROM sys.dm_hadr_physical_seeding_stats WHERE local_database_name = "+
+						tsql.Literal(d)); {
 				case strings.EqualFold(other, b.Servers[1].URL()):
 					return reads("by its endpoint's URL", "")
 				case strings.EqualFold(other, b.Servers[1].Name()):
@@ -96,7 +117,10 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "seeding-times", Says: "In which time zone does sys.dm_hadr_automatic_seeding count?", Source: "columns (a) 11", Servers: 2,
+			ID:       "seeding-times",
+			Says:     "In which time zone does sys.dm_hadr_automatic_seeding count?",
+			Source:   "columns (a) 11",
+			Servers:  2,
 			Env:      []string{"TZ=Asia/Tokyo"},
 			Readings: []Choice{{Reading: "the server's", Setting: ""}, {Reading: "UTC", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -104,27 +128,37 @@ func copies() []Claim {
 				if local := b.Number(0, "SELECT DATEDIFF(minute, GETUTCDATE(), GETDATE())"); local < 500 {
 					b.Stop("the server does not know its time zone: it is %d minutes before UTC", local)
 				}
-				if b.Number(0, "SELECT DATEDIFF(minute, GETUTCDATE(), MAX(start_time)) FROM sys.dm_hadr_automatic_seeding") > 500 {
+				if b.Number(0,
+					"SELECT DATEDIFF(minute, GETUTCDATE(), MAX(start_time)) FROM sys.dm_hadr_automatic_seeding") > 500 {
 					return reads("the server's", "")
 				}
 				return reads("UTC", "")
 			},
 		},
 		{
-			ID: "seeding-words", Says: "current_state in sys.dm_hadr_automatic_seeding is a word: COMPLETED in the end", Source: "field guide, open point 26", Servers: 2,
+			ID:      "seeding-words",
+			Says:    "current_state in sys.dm_hadr_automatic_seeding is a word: COMPLETED in the end",
+			Source:  "field guide, open point 26",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1})
 				// An earlier attempt may have failed.
-				const query = "SELECT MIN(current_state) FROM sys.dm_hadr_automatic_seeding WHERE completion_time IS NOT NULL"
-				return either(b.Soon(patience, func() bool { return b.Get(0, query) == "COMPLETED" }), "%s", b.Get(0, query))
+				const query = "SELECT MIN(current_state) FROM sys.dm_hadr_automatic_seeding WHERE " +
+					"completion_time IS NOT NULL"
+				return either(b.Soon(patience, func() bool {
+					return b.Get(0, query) == "COMPLETED"
+				}), "%s", b.Get(0, query))
 			},
 		},
 		{
-			ID: "add-after-bulk", Says: "ADD DATABASE refuses minimally logged changes (1475) until a log backup was taken", Source: "real servers 1.1 no. 5",
+			ID:     "add-after-bulk",
+			Says:   "ADD DATABASE refuses minimally logged changes (1475) until a log backup was taken",
+			Source: "real servers 1.1 no. 5",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				d := b.NewDatabase(0)
-				b.Do(0, "ALTER DATABASE "+d+" SET RECOVERY BULK_LOGGED", "SELECT name INTO "+d+".dbo.copied FROM sys.databases", tsql.SetRecoveryFull(d))
+				b.Do(0, "ALTER DATABASE "+d+" SET RECOVERY BULK_LOGGED",
+					"SELECT name INTO "+d+".dbo.copied FROM sys.databases", tsql.SetRecoveryFull(d))
 				before := b.Try(0, tsql.AddDatabase(a.Name, d))
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+".trn")))
 				after := b.Try(0, tsql.AddDatabase(a.Name, d))
@@ -132,7 +166,11 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "joined-already", Says: "What is no error comes as a message: SET HADR AVAILABILITY GROUP on a copy that has joined says 41145", Source: "field guide, row 31", Servers: 2,
+			ID: "joined-already",
+			Says: "What is no error comes as a message: SET HADR AVAILABILITY GROUP on a copy that has " +
+				"joined says 41145",
+			Source:  "field guide, row 31",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				said, r := b.Says(1, "ALTER DATABASE "+a.Databases[0]+" SET HADR AVAILABILITY GROUP = "+a.Name)
@@ -141,12 +179,17 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "strange-owner", Says: "After a failover no login can be dbo of a database whose owner the new primary does not know (15517, 33009)", Source: "dry run F6", Servers: 2,
+			ID: "strange-owner",
+			Says: "After a failover no login can be dbo of a database whose owner the new primary does not know " +
+				"(15517, 33009)",
+			Source:  "dry run F6",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				u := b.Unique("owner")
 				d := b.NewDatabase(0)
-				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
+				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'",
+					"ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
 				b.Do(0, tsql.AddDatabase(a.Name, d))
 				a.Databases = []string{d}
 				a.InStep()
@@ -164,8 +207,14 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "copy-without-log", Says: "What becomes of a copy that joins and lacks log of the primary's, which a backup has freed?", Source: "field guide, row 1412; real servers (a) 13", Servers: 2,
-			Readings: []Choice{{Reading: "it belongs to the group, and does not follow", Setting: "RefusedStaysOut=false"}, {Reading: "it is refused, and stays outside", Setting: "RefusedStaysOut=true"}},
+			ID:      "copy-without-log",
+			Says:    "What becomes of a copy that joins and lacks log of the primary's, which a backup has freed?",
+			Source:  "field guide, row 1412; real servers (a) 13",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "it belongs to the group, and does not follow", Setting: "RefusedStaysOut=false"},
+				{Reading: "it is refused, and stays outside", Setting: "RefusedStaysOut=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -181,25 +230,35 @@ func copies() []Claim {
 				switch {
 				case r.Has(1412) || r.Has(1478):
 					return reads("it is refused, and stays outside", "%v", r)
-				case r.OK() && !b.Soon(10*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }):
+				case r.OK() &&
+					!b.Soon(10*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }):
 					return reads("it belongs to the group, and does not follow", "")
 				}
 				return reads("", "%v", r)
 			},
 		},
 		{
-			ID: "seeding-and-log-backups", Says: "Does a seeded copy follow if the primary takes log backups until the seeding ends?", Source: "Microsoft's page on troubleshooting a link, error 1412", Servers: 2,
-			Readings: []Choice{{Reading: "no", Setting: "SeedingKeepsLog=false"}, {Reading: "yes", Setting: "SeedingKeepsLog=true"}},
+			ID:      "seeding-and-log-backups",
+			Says:    "Does a seeded copy follow if the primary takes log backups until the seeding ends?",
+			Source:  "Microsoft's page on troubleshooting a link, error 1412",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "no", Setting: "SeedingKeepsLog=false"},
+				{Reading: "yes", Setting: "SeedingKeepsLog=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := b.Unique("large")
-				b.Do(0, "CREATE DATABASE "+d+" ON (NAME = data, FILENAME = '"+b.file(0, d+".mdf")+"', SIZE = 2GB)", "CREATE TABLE "+d+".dbo.t (v int)",
+				b.Do(0, "CREATE DATABASE "+d+" ON (NAME = data, FILENAME = '"+b.file(0, d+".mdf")+"', SIZE = 2GB)",
+					"CREATE TABLE "+d+".dbo.t (v int)",
 					tsql.SetRecoveryFull(d), tsql.BackupToNull(d), tsql.AddDatabase(a.Name, d))
 				a.Databases = append(a.Databases, d)
 				if !b.Soon(time.Minute, func() bool {
 					b.Alone(0, "INSERT INTO "+d+".dbo.t VALUES (1)", "BACKUP LOG "+d+" TO DISK = N'NUL'")
-					return b.Number(0, "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding s JOIN sys.databases d ON d.group_database_id = s.ag_db_id"+
-						" WHERE s.completion_time IS NOT NULL AND d.name = "+tsql.Literal(d)) > 0
+					return b.Number(0,
+						"SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding s JOIN sys.databases d ON "+
+							"d.group_database_id = s.ag_db_id"+
+							" WHERE s.completion_time IS NOT NULL AND d.name = "+tsql.Literal(d)) > 0
 				}) {
 					b.Stop("the seeding does not end")
 				}
@@ -210,7 +269,11 @@ func copies() []Claim {
 			},
 		},
 		{
-			ID: "suspended-does-not-count", Says: "Under the commit rule SUSPEND of the only secondary's copy closes that database (988), and no other", Source: "real servers (b)", Servers: 2,
+			ID: "suspended-does-not-count",
+			Says: "Under the commit rule SUSPEND of the only secondary's copy closes that database " +
+				"(988), and no other",
+			Source:  "real servers (b)",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 2, K: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -230,7 +293,11 @@ var slowSeeding = []string{"MSSQLSIM_TIMINGS=SeedStep=300ms"}
 // log file that is filled with zeros.
 func (a *AG) Large() string {
 	b, name := a.b, a.b.Unique("large")
-	b.Do(0, fmt.Sprintf("CREATE DATABASE %s ON (NAME = data, FILENAME = '%s') LOG ON (NAME = log, FILENAME = '%s', SIZE = 2GB)", name, b.file(0, name+".mdf"), b.file(0, name+".ldf")),
+	b.Do(0,
+		fmt.Sprintf(
+			"CREATE DATABASE %s ON (NAME = data, FILENAME = '%s') LOG ON (NAME = log, FILENAME = '%s', SIZE = 2GB)",
+			name, b.file(0, name+".mdf"), b.file(0, name+".ldf"),
+		),
 		tsql.SetRecoveryFull(name), tsql.BackupToNull(name), tsql.AddDatabase(a.Name, name))
 	a.Databases = append(a.Databases, name)
 	return name
@@ -247,7 +314,8 @@ func (a *AG) Seeding(i int) string {
 func (a *AG) streams(i int, name string) {
 	runs := false
 	a.b.Until("a seeding runs", func() bool {
-		query := "SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE local_database_name = " + tsql.Literal(name)
+		query := "SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE local_database_name = " +
+			tsql.Literal(name)
 		runs = a.b.Number(0, query) > 0 && a.b.Number(i, query) > 0
 		return runs || a.has(i, name)
 	})
@@ -258,5 +326,6 @@ func (a *AG) streams(i int, name string) {
 
 // has tells whether a server has a copy that belongs to the group.
 func (a *AG) has(i int, name string) bool {
-	return a.b.Peek(i, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL AND name = "+tsql.Literal(name)) == "1"
+	return a.b.Peek(i,
+		"SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL AND name = "+tsql.Literal(name)) == "1"
 }

@@ -19,8 +19,16 @@ func editions() []Claim {
 	withWitness := []string{"MSSQL_PID=Standard", "2:MSSQL_PID=Express"}
 	return []Claim{
 		{
-			ID: "express-new-database", Says: "Which options has a new database on Express?", Source: "dbatools 10043, on Windows", Env: express,
-			Readings: []Choice{{Reading: "AUTO_CLOSE, SIMPLE", Setting: ""}, {Reading: "AUTO_CLOSE, FULL", Setting: ""}, {Reading: "SIMPLE", Setting: ""}, {Reading: "FULL", Setting: ""}},
+			ID:     "express-new-database",
+			Says:   "Which options has a new database on Express?",
+			Source: "dbatools 10043, on Windows",
+			Env:    express,
+			Readings: []Choice{
+				{Reading: "AUTO_CLOSE, SIMPLE", Setting: ""},
+				{Reading: "AUTO_CLOSE, FULL", Setting: ""},
+				{Reading: "SIMPLE", Setting: ""},
+				{Reading: "FULL", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
 				options := b.Get(0, "SELECT recovery_model_desc FROM sys.databases WHERE name = N'fresh'")
@@ -31,8 +39,13 @@ func editions() []Claim {
 			},
 		},
 		{
-			ID: "express-size", Says: "Which size does Express of 2025 allow for a database on Linux?", Source: "Microsoft's tables of editions disagree", From: 17, Env: express,
-			Readings: []Choice{{Reading: "51200 MB", Setting: ""}, {Reading: "10240 MB", Setting: ""}}, Unsimulated: "Express has no limit",
+			ID:          "express-size",
+			Says:        "Which size does Express of 2025 allow for a database on Linux?",
+			Source:      "Microsoft's tables of editions disagree",
+			From:        17,
+			Env:         express,
+			Readings:    []Choice{{Reading: "51200 MB", Setting: ""}, {Reading: "10240 MB", Setting: ""}},
+			Unsimulated: "Express has no limit",
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
 				r := b.Try(0, "ALTER DATABASE fresh MODIFY FILE (NAME = fresh, SIZE = 51GB)")
@@ -43,8 +56,17 @@ func editions() []Claim {
 			},
 		},
 		{
-			ID: "basic-lease", Says: "Does the write lease work in a basic group: writes while it is renewed, none after its end?", Source: "no public answer", Servers: 2, From: 15,
-			Env: standard, Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it is refused", Setting: ""}, {Reading: "no, writes continue", Setting: ""}},
+			ID:      "basic-lease",
+			Says:    "Does the write lease work in a basic group: writes while it is renewed, none after its end?",
+			Source:  "no public answer",
+			Servers: 2,
+			From:    15,
+			Env:     standard,
+			Readings: []Choice{
+				{Reading: "yes", Setting: ""},
+				{Reading: "no, it is refused", Setting: ""},
+				{Reading: "no, writes continue", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a, r := b.createBasic(fmt.Sprintf(", WRITE_LEASE_VALIDITY = %d", buildLease/time.Second))
 				if !r.OK() {
@@ -62,21 +84,35 @@ func editions() []Claim {
 				a.fillBasic()
 				a.Writes(0)
 				stop()
-				if !b.Soon(3*buildLease, func() bool { r = a.InsertFor(0, 5*time.Second); return !r.OK() && !r.Silent() }) {
+				if !b.Soon(3*buildLease, func() bool {
+					r = a.InsertFor(0, 5*time.Second)
+					return !r.OK() && !r.Silent()
+				}) {
 					return reads("no, writes continue", "")
 				}
 				return reads("yes", "%v", r)
 			},
 		},
 		{
-			ID: "basic-witness", Says: "Does a configuration-only replica on Express join a basic group, and follow its configuration?", Source: "field guide §8", Servers: 3,
-			Env: withWitness, Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it is refused", Setting: ""}, {Reading: "no, it stays behind", Setting: ""}},
+			ID:      "basic-witness",
+			Says:    "Does a configuration-only replica on Express join a basic group, and follow its configuration?",
+			Source:  "field guide §8",
+			Servers: 3,
+			Env:     withWitness,
+			Readings: []Choice{
+				{Reading: "yes", Setting: ""},
+				{Reading: "no, it is refused", Setting: ""},
+				{Reading: "no, it stays behind", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a, r := b.createBasic("")
 				if !r.OK() {
 					return reads("no, it is refused", "CREATE: %v", r)
 				}
-				b.Until("JOIN is decided", func() bool { r = b.Try(2, tsql.Join(a.Name, true)); return r.OK() || !r.Err.NotReadyYet() })
+				b.Until("JOIN is decided", func() bool {
+					r = b.Try(2, tsql.Join(a.Name, true))
+					return r.OK() || !r.Err.NotReadyYet()
+				})
 				if !r.OK() {
 					return reads("no, it is refused", "JOIN: %v", r)
 				}
@@ -89,8 +125,12 @@ func editions() []Claim {
 			},
 		},
 		{
-			ID: "basic-left-out", Says: "In a basic group with a witness, is FAILOVER refused (41142) on a secondary that was down while the primary committed without it?",
-			Source: "safety fact 8", Servers: 3, Env: withWitness,
+			ID: "basic-left-out",
+			Says: "In a basic group with a witness, is FAILOVER refused (41142) on a secondary that was down while " +
+				"the primary committed without it?",
+			Source:  "safety fact 8",
+			Servers: 3,
+			Env:     withWitness,
 			// The simulator judges by the secondary's own configuration, which still calls it synchronized.
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -102,7 +142,9 @@ func editions() []Claim {
 				before := a.Sequence(0)
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				a.Writes(0)
-				b.Until("the witness knows it", func() bool { return a.Sequence(2) > before && a.Sequence(2) == a.Sequence(0) })
+				b.Until("the witness knows it", func() bool {
+					return a.Sequence(2) > before && a.Sequence(2) == a.Sequence(0)
+				})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Must("start", b.Servers[1].Start(b.ctx))
 				b.Until("the secondary is back", func() bool { return a.Role(1) != "" && a.Role(1) != none })
@@ -119,8 +161,8 @@ func editions() []Claim {
 	}
 }
 
-// createBasic creates a basic group with more options. CREATE lists all replicas, so that nothing depends on ADD REPLICA. A third
-// server is the witness.
+// createBasic creates a basic group with more options. CREATE lists all replicas, so that nothing depends on ADD
+// REPLICA. A third server is the witness.
 func (b *Bench) createBasic(options string) (*AG, Reply) {
 	a := &AG{b: b, Name: b.Unique("ag"), n: len(b.Servers)}
 	var replicas []string
@@ -129,10 +171,13 @@ func (b *Bench) createBasic(options string) (*AG, Reply) {
 		if i == 2 {
 			mode = string(ag.ModeConfigurationOnly)
 		}
-		replicas = append(replicas, fmt.Sprintf("%s WITH (ENDPOINT_URL = %s, AVAILABILITY_MODE = %s)", tsql.Literal(s.Name()), tsql.Literal(s.URL()), mode))
+		replicas = append(replicas, fmt.Sprintf("%s WITH (ENDPOINT_URL = %s, AVAILABILITY_MODE = %s)",
+			tsql.Literal(s.Name()), tsql.Literal(s.URL()), mode))
 	}
-	return a, b.Try(0, fmt.Sprintf("CREATE AVAILABILITY GROUP %s WITH (BASIC, CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON%s) FOR REPLICA ON %s",
-		a.Name, options, strings.Join(replicas, ", ")))
+	return a, b.Try(0, fmt.Sprintf(
+		"CREATE AVAILABILITY GROUP %s WITH (BASIC, CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON%s) FOR REPLICA ON %s",
+		a.Name, options, strings.Join(replicas, ", "),
+	))
 }
 
 // fillBasic lets the other replicas join, and waits until the one database is synchronized.

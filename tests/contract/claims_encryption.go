@@ -28,10 +28,15 @@ func inDatabase(database, statement string) string {
 }
 
 func (b *Bench) turnOnTDE(database, certificate string) {
-	b.Do(0, inDatabase(database, "CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(certificate)),
+	b.Do(0,
+		inDatabase(database,
+			"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+
+				tsql.Ident(certificate)),
 		"ALTER DATABASE "+tsql.Ident(database)+" SET ENCRYPTION ON")
 	b.Until("the database is encrypted", func() bool {
-		return b.Peek(0, "SELECT encryption_state FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID("+tsql.Literal(database)+")") == "3"
+		return b.Peek(0,
+			"SELECT encryption_state FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID("+
+				tsql.Literal(database)+")") == "3"
 	})
 }
 
@@ -58,32 +63,50 @@ func (b *Bench) exportCertificate(certificate string) (public, private []byte) {
 func encryption() []Claim {
 	return []Claim{
 		{
-			ID: "tde-thumbprint", Says: "sys.dm_database_encryption_keys names the certificate of a database by the thumbprint of sys.certificates, from the creation of its key on",
+			ID: "tde-thumbprint",
+			Says: "sys.dm_database_encryption_keys names the certificate of a database by the thumbprint of " +
+				"sys.certificates, from the creation of its key on",
 			Source: "Microsoft, sys.dm_database_encryption_keys",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				c := b.newCertificate()
-				b.Do(0, inDatabase(d, "CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(c)), tsql.Keys(), tsql.BackupEncryptors())
-				state := b.Get(0, "SELECT MAX(k.encryption_state) FROM sys.dm_database_encryption_keys AS k JOIN sys.certificates AS c ON c.thumbprint = k.encryptor_thumbprint"+
-					" WHERE c.name = "+tsql.Literal(c)+" AND k.database_id = DB_ID("+tsql.Literal(d)+")")
+				b.Do(
+					0,
+					inDatabase(d,
+						"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+
+							tsql.Ident(c)),
+					tsql.Keys(),
+					tsql.BackupEncryptors(),
+				)
+				state := b.Get(0,
+					"SELECT MAX(k.encryption_state) FROM sys.dm_database_encryption_keys AS k JOIN sys.certificates "+
+						"AS c ON c.thumbprint = k.encryptor_thumbprint"+
+						" WHERE c.name = "+tsql.Literal(c)+" AND k.database_id = DB_ID("+tsql.Literal(d)+")")
 				return either(state == "1", "encryption_state %s", state)
 			},
 		},
 		{
-			ID: "certificate-twice", Says: "A certificate whose name or thumbprint is taken is refused with 15232, and is accepted under another name than it has on its source",
-			Source: "Microsoft, CREATE CERTIFICATE", Servers: 2,
+			ID: "certificate-twice",
+			Says: "A certificate whose name or thumbprint is taken is refused with 15232, " +
+				"and is accepted under another name than it has on its source",
+			Source:  "Microsoft, CREATE CERTIFICATE",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				c := b.newCertificate()
 				b.Do(1, "CREATE CERTIFICATE "+tsql.Ident(c)+" WITH SUBJECT = 'Another'")
 				taken := b.copyCertificate(c, c)
 				free := b.copyCertificate(c, c+"_1")
 				again := b.copyCertificate(c, c+"_2")
-				return either(taken.Has(15232) && free.OK() && again.Has(15232), "name taken: %v; free: %v; thumbprint taken: %v", taken, free, again)
+				return either(taken.Has(15232) && free.OK() && again.Has(15232),
+					"name taken: %v; free: %v; thumbprint taken: %v", taken, free, again)
 			},
 		},
 		{
-			ID: "certificate-proof", Says: "A certificate of master can be created again in tempdb, in a transaction that is rolled back, and only with the password of its key",
-			Source: "Microsoft, CREATE CERTIFICATE", Servers: 2,
+			ID: "certificate-proof",
+			Says: "A certificate of master can be created again in tempdb, in a transaction that is rolled back, " +
+				"and only with the password of its key",
+			Source:  "Microsoft, CREATE CERTIFICATE",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				public, private := b.exportCertificate(b.newCertificate())
 				prove := func(password ag.Password) Reply {
@@ -92,24 +115,34 @@ func encryption() []Claim {
 				first := prove(keyPassword)
 				again := prove(keyPassword)
 				wrong := prove("Wrong;Passw0rd")
-				return either(first.OK() && again.OK() && !wrong.OK(), "first: %v; again: %v; wrong password: %v", first, again, wrong)
+				return either(first.OK() && again.OK() && !wrong.OK(), "first: %v; again: %v; wrong password: %v",
+					first, again, wrong)
 			},
 		},
 		{
-			ID: "certificate-password", Says: "CERTPRIVATEKEY gives no key that a password protects, and gives it after ALTER CERTIFICATE has left it to the master key",
+			ID: "certificate-password",
+			Says: "CERTPRIVATEKEY gives no key that a password protects, and gives it after ALTER CERTIFICATE has " +
+				"left it to the master key",
 			Source: "Microsoft, CERTPRIVATEKEY and ALTER CERTIFICATE",
 			Try: func(b *Bench) Answer {
 				c := b.Unique("own")
-				b.Do(0, "CREATE CERTIFICATE "+tsql.Ident(c)+" ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)+" WITH SUBJECT = 'Own'")
-				exports := func() bool { return b.Peek(0, "SELECT CASE WHEN "+privateKeyOf(c)+" IS NULL THEN 0 ELSE 1 END") == "1" }
+				b.Do(0,
+					"CREATE CERTIFICATE "+tsql.Ident(c)+" ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)+
+						" WITH SUBJECT = 'Own'")
+				exports := func() bool {
+					return b.Peek(0, "SELECT CASE WHEN "+privateKeyOf(c)+" IS NULL THEN 0 ELSE 1 END") == "1"
+				}
 				before := exports()
 				b.Do(0, withPassword(tsql.ProtectByMasterKeyManually(c)))
 				return either(!before && exports(), "exported before: %t; after: %t", before, exports())
 			},
 		},
 		{
-			ID: "tde-seeding", Says: "An encrypted database is not seeded to a replica without its certificate, and is seeded when the certificate has come and seeding is restarted",
-			Source: tdePage, Servers: 2,
+			ID: "tde-seeding",
+			Says: "An encrypted database is not seeded to a replica without its certificate, " +
+				"and is seeded when the certificate has come and seeding is restarted",
+			Source:  tdePage,
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := b.NewDatabase(0)
@@ -118,25 +151,32 @@ func encryption() []Claim {
 				b.Do(0, tsql.BackupToNull(d), tsql.AddDatabase(a.Name, d))
 				a.Databases = []string{d}
 				failed := b.Soon(patience, func() bool {
-					return b.Peek(0, "SELECT MAX(1) FROM sys.dm_hadr_automatic_seeding AS s JOIN sys.databases AS d ON d.group_database_id = s.ag_db_id"+
-						" WHERE s.current_state = 'FAILED' AND d.name = "+tsql.Literal(d)) == "1"
+					return b.Peek(0,
+						"SELECT MAX(1) FROM sys.dm_hadr_automatic_seeding AS s JOIN sys.databases AS d ON "+
+							"d.group_database_id = s.ag_db_id"+
+							" WHERE s.current_state = 'FAILED' AND d.name = "+tsql.Literal(d)) == "1"
 				})
 				copied := b.copyCertificate(c, c)
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Replica(1, "").Server)...)
 				a.InStep()
-				return either(failed && copied.OK(), "the primary shows a failed seeding: %t; the certificate: %v", failed, copied)
+				return either(failed && copied.OK(), "the primary shows a failed seeding: %t; the certificate: %v",
+					failed, copied)
 			},
 		},
 		{
-			ID: "tde-rotation", Says: "A change of the certificate suspends a copy whose server lacks the new one, and the copy follows after RESUME once it has come, without a restart",
-			Source: tdePage + "; what the secondary does is assumed", Servers: 2,
+			ID: "tde-rotation",
+			Says: "A change of the certificate suspends a copy whose server lacks the new one, " +
+				"and the copy follows after RESUME once it has come, without a restart",
+			Source:  tdePage + "; what the secondary does is assumed",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				old := b.newCertificate()
 				next := b.newCertificate()
 				b.copyCertificate(old, old)
 				b.turnOnTDE(a.Databases[0], old)
-				b.Do(0, inDatabase(a.Databases[0], "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(next)))
+				b.Do(0, inDatabase(a.Databases[0],
+					"ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(next)))
 				if !b.Soon(patience, func() bool { return a.Copy(1, 1, "is_suspended") == "1" }) {
 					return either(false, "the copy is not suspended")
 				}
@@ -148,13 +188,18 @@ func encryption() []Claim {
 			},
 		},
 		{
-			ID: "master-key-failover", Says: "The master key of a database does not open on a new primary (15581), until sp_control_dbmasterkey_password has stored its password there under the database's family",
-			Source: "Microsoft, sp_control_dbmasterkey_password and sys.master_key_passwords", Servers: 2,
+			ID: "master-key-failover",
+			Says: "The master key of a database does not open on a new primary (15581), " +
+				"until sp_control_dbmasterkey_password has stored its password there under the database's family",
+			Source:  "Microsoft, sp_control_dbmasterkey_password and sys.master_key_passwords",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
 				b.Do(0, inDatabase(d, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
-				shown := b.Get(0, "SELECT CONVERT(int, is_master_key_encrypted_by_server) FROM sys.databases WHERE name = "+tsql.Literal(d))
+				shown := b.Get(0,
+					"SELECT CONVERT(int, is_master_key_encrypted_by_server) FROM sys.databases WHERE name = "+
+						tsql.Literal(d))
 				a.InStep()
 				a.Failover(1, false)
 				a.Becomes(1, "PRIMARY")
@@ -162,17 +207,23 @@ func encryption() []Claim {
 				use := inDatabase(d, "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'")
 				before := b.Try(1, use)
 				b.Do(1, withPassword(tsql.StoreMasterKeyPasswordManually(d)))
-				stored := b.Get(1, "SELECT COUNT(*) FROM sys.master_key_passwords AS p JOIN sys.database_recovery_status AS r ON r.family_guid = p.family_guid WHERE r.database_id = DB_ID("+tsql.Literal(d)+")")
+				stored := b.Get(1,
+					"SELECT COUNT(*) FROM sys.master_key_passwords AS p JOIN sys.database_recovery_status AS r ON "+
+						"r.family_guid = p.family_guid WHERE r.database_id = DB_ID("+tsql.Literal(d)+")")
 				after := b.Try(1, use)
-				return either(shown == "1" && before.Has(15581) && stored == "1" && after.OK(), "shown: %s; before: %v; passwords: %s; after: %v", shown, before, stored, after)
+				return either(shown == "1" && before.Has(15581) && stored == "1" && after.OK(),
+					"shown: %s; before: %v; passwords: %s; after: %v", shown, before, stored, after)
 			},
 		},
 		{
-			ID: "master-key-secondary", Says: "sp_control_dbmasterkey_password works on a secondary that is not readable",
-			Source: "Microsoft, sp_control_dbmasterkey_password; for a secondary it is assumed", Servers: 2,
+			ID:      "master-key-secondary",
+			Says:    "sp_control_dbmasterkey_password works on a secondary that is not readable",
+			Source:  "Microsoft, sp_control_dbmasterkey_password; for a secondary it is assumed",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
-				b.Do(0, inDatabase(a.Databases[0], "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
+				b.Do(0,
+					inDatabase(a.Databases[0], "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
 				a.InStep()
 				r := b.Try(1, withPassword(tsql.StoreMasterKeyPasswordManually(a.Databases[0])))
 				return either(r.OK(), "%v", r)

@@ -10,7 +10,8 @@ import (
 func (b *Bench) encryptionCertificate() (name, thumbprint string) {
 	name = b.Unique("encryption")
 	b.Do(0, tsql.CreateEncryptionCertificate(name))
-	return name, b.Get(0, "SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = "+tsql.Literal(name))
+	return name, b.Get(0,
+		"SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = "+tsql.Literal(name))
 }
 
 // asEncryptionLogin runs a statement in a database as the product does, with a login that can see one certificate.
@@ -29,7 +30,8 @@ func (b *Bench) asEncryptionLogin(database, certificate, statement string) Reply
 }
 
 func (b *Bench) encryptionKey(database, columns string) string {
-	return b.Peek(0, "SELECT "+columns+" FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID("+tsql.Literal(database)+")")
+	return b.Peek(0,
+		"SELECT "+columns+" FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID("+tsql.Literal(database)+")")
 }
 
 // declaredEncryption are claims about the statements for spec.encryption and spec.backup.encryption.
@@ -37,7 +39,9 @@ func declaredEncryption() []Claim {
 	const keyPages = "Microsoft, CREATE and ALTER DATABASE ENCRYPTION KEY"
 	return []Claim{
 		{
-			ID: "tde-least-rights", Says: "A login with CONTROL on a database and VIEW DEFINITION on a certificate creates the encryption key, turns encryption on and changes the certificate, and can then be dropped",
+			ID: "tde-least-rights",
+			Says: "A login with CONTROL on a database and VIEW DEFINITION on a certificate creates the encryption " +
+				"key, turns encryption on and changes the certificate, and can then be dropped",
 			Source: keyPages + "; for SET ENCRYPTION it is assumed",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
@@ -47,59 +51,76 @@ func declaredEncryption() []Claim {
 				created := b.asEncryptionLogin(d, first, tsql.CreateEncryptionKey(first))
 				on := b.asEncryptionLogin(d, first, tsql.TurnEncryptionOn(d))
 				if unseen.OK() || !created.OK() || !on.OK() {
-					return either(false, "with another certificate: %v; the key: %v; encryption: %v", unseen, created, on)
+					return either(false, "with another certificate: %v; the key: %v; encryption: %v",
+						unseen, created, on)
 				}
 				b.Until("the scan ends", func() bool { return b.encryptionKey(d, "encryption_state") == "3" })
 				changed := b.asEncryptionLogin(d, second, tsql.ChangeEncryptionCertificate(second))
 				b.Do(0, tsql.EncryptionStates(), tsql.EncryptorOf(d), tsql.HasEncryptionUser(d))
-				shown := b.encryptionKey(d, "CONCAT(LEFT(encryptor_type, 11), CONVERT(varchar(40), encryptor_thumbprint, 2))") == "CERTIFICATE"+thumbprint
-				return either(changed.OK() && shown, "the change: %v; the view shows the new certificate: %t", changed, shown)
+				shown := b.encryptionKey(d,
+					"CONCAT(LEFT(encryptor_type, 11), CONVERT(varchar(40), encryptor_thumbprint, 2))") == "CERTIFICATE"+
+					thumbprint
+				return either(changed.OK() && shown, "the change: %v; the view shows the new certificate: %t",
+					changed, shown)
 			},
 		},
 		{
-			ID: "tde-trigger", Says: "CREATE DATABASE ENCRYPTION KEY runs a DDL trigger of the database with the rights of its session",
+			ID:     "tde-trigger",
+			Says:   "CREATE DATABASE ENCRYPTION KEY runs a DDL trigger of the database with the rights of its session",
 			Source: "Microsoft, DDL Events",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				c := b.newCertificate()
 				trigger := b.Alone(0, tsql.Open(d), "CREATE TABLE dbo.noted (sysadmin int)",
-					"CREATE TRIGGER note ON DATABASE FOR CREATE_DATABASE_ENCRYPTION_KEY AS INSERT dbo.noted VALUES (IS_SRVROLEMEMBER(N'sysadmin'))")
+					"CREATE TRIGGER note ON DATABASE FOR CREATE_DATABASE_ENCRYPTION_KEY AS INSERT dbo.noted VALUES "+
+						"(IS_SRVROLEMEMBER(N'sysadmin'))")
 				r := b.asEncryptionLogin(d, c, tsql.CreateEncryptionKey(c))
-				noted := b.Get(0, "SELECT CONCAT(COUNT(*), N' runs, ', SUM(sysadmin), N' as sysadmin') FROM "+d+".dbo.noted")
+				noted := b.Get(0,
+					"SELECT CONCAT(COUNT(*), N' runs, ', SUM(sysadmin), N' as sysadmin') FROM "+d+".dbo.noted")
 				return either(trigger.OK() && r.OK() && noted == "1 runs, 0 as sysadmin", "%v; %s", r, noted)
 			},
 		},
 		{
-			ID:     "tde-contained",
-			Says:   "In a contained group, a session that is confined to a database as its owner creates and changes the encryption key with a certificate that guests in master can see",
-			Source: keyPages + "; that such a session is a guest in master is assumed", From: 16,
-			Try: tryKeyAsConfinedOwner,
+			ID: "tde-contained",
+			Says: "In a contained group, a session that is confined to a database as its owner creates and changes " +
+				"the encryption key with a certificate that guests in master can see",
+			Source: keyPages + "; that such a session is a guest in master is assumed",
+			From:   16,
+			Try:    tryKeyAsConfinedOwner,
 		},
 		{
-			ID:     "tde-scan-restrictions",
-			Says:   "While its encryption scan is unfinished, a database cannot be made read-only, taken offline or dropped",
+			ID: "tde-scan-restrictions",
+			Says: "While its encryption scan is unfinished, a database cannot be made read-only, " +
+				"taken offline or dropped",
 			Source: tdePage + "; for a suspended scan it is assumed",
 			Try:    tryRestrictionsOfAScan,
 		},
 		{
-			ID: "tde-log-backup", Says: "A change of the certificate that two earlier ones prevent is refused with 33122, and is accepted after a log backup",
+			ID: "tde-log-backup",
+			Says: "A change of the certificate that two earlier ones prevent is refused with 33122, " +
+				"and is accepted after a log backup",
 			Source: keyPages + "; " + catalog,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				b.turnOnTDE(d, b.newCertificate())
 				logBackup := "BACKUP LOG " + tsql.Ident(d) + " TO DISK = N'NUL'"
 				b.Do(0, tsql.SetRecoveryFull(d), tsql.BackupToNull(d), logBackup)
-				change := func() Reply { return b.Alone(0, tsql.Open(d), tsql.ChangeEncryptionCertificate(b.newCertificate())) }
+				change := func() Reply {
+					return b.Alone(0, tsql.Open(d), tsql.ChangeEncryptionCertificate(b.newCertificate()))
+				}
 				first := change()
 				second := change()
 				third := change()
 				b.Do(0, logBackup)
 				after := change()
-				return either(first.OK() && second.OK() && (third.OK() || third.Has(33122)) && after.OK(), "second: %v; third: %v; after the log backup: %v", second, third, after)
+				return either(first.OK() && second.OK() && (third.OK() || third.Has(33122)) && after.OK(),
+					"second: %v; third: %v; after the log backup: %v", second, third, after)
 			},
 		},
 		{
-			ID: "tde-read-only", Says: "A read-only database gets no encryption key", Source: tdePage,
+			ID:     "tde-read-only",
+			Says:   "A read-only database gets no encryption key",
+			Source: tdePage,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				c := b.newCertificate()
@@ -109,20 +130,32 @@ func declaredEncryption() []Claim {
 			},
 		},
 		{
-			ID: "backup-encryptor", Says: "A certificate that is valid until 2999 encrypts a backup, and backupset has its thumbprint; an expired one is refused with 3096",
+			ID: "backup-encryptor",
+			Says: "A certificate that is valid until 2999 encrypts a backup, and backupset has its thumbprint; " +
+				"an expired one is refused with 3096",
 			Source: "Microsoft, Backup encryption and CREATE CERTIFICATE; 3096 is a report from a real server",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				expired := b.Unique("expired")
 				valid, thumbprint := b.encryptionCertificate()
-				b.Do(0, "CREATE CERTIFICATE "+tsql.Ident(expired)+" WITH SUBJECT = 'Expired', START_DATE = '19980101', EXPIRY_DATE = '19990101'")
+				b.Do(0,
+					"CREATE CERTIFICATE "+tsql.Ident(expired)+
+						" WITH SUBJECT = 'Expired', START_DATE = '19980101', EXPIRY_DATE = '19990101'")
 				take := func(c string) Reply {
-					return b.Try(0, tsql.TakeBackup(tsql.Backup{Database: d, File: b.file(0, c), ID: c, Compress: true, Certificate: c}))
+					return b.Try(0, tsql.TakeBackup(tsql.Backup{
+						Database:    d,
+						File:        b.file(0, c),
+						ID:          c,
+						Compress:    true,
+						Certificate: c,
+					}))
 				}
 				late := take(expired)
 				taken := take(valid)
-				recorded := b.Get(0, "SELECT COUNT(*) FROM msdb.dbo.backupset WHERE encryptor_thumbprint = 0x"+thumbprint)
-				return either(taken.OK() && recorded == "1" && late.Has(3096), "valid: %v, with %s rows; expired: %v", taken, recorded, late)
+				recorded := b.Get(0,
+					"SELECT COUNT(*) FROM msdb.dbo.backupset WHERE encryptor_thumbprint = 0x"+thumbprint)
+				return either(taken.OK() && recorded == "1" && late.Has(3096), "valid: %v, with %s rows; expired: %v",
+					taken, recorded, late)
 			},
 		},
 	}

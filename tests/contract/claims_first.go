@@ -14,10 +14,20 @@ import (
 func first() []Claim {
 	return []Claim{
 		{
-			ID: "create-rights", Says: "May a login that is no sysadmin, with the product's rights, run CREATE AVAILABILITY GROUP?", Source: "dry run Q1",
-			Readings: []Choice{{Reading: "yes", Setting: "GroupNeedsSysadmin=false"}, {Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"}},
+			ID:     "create-rights",
+			Says:   "May a login that is no sysadmin, with the product's rights, run CREATE AVAILABILITY GROUP?",
+			Source: "dry run Q1",
+			Readings: []Choice{
+				{Reading: "yes", Setting: "GroupNeedsSysadmin=false"},
+				{Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"},
+			},
 			Try: func(b *Bench) Answer {
-				create := tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, Lease: 15 * time.Second, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{})
+				create := tsql.CreateGroup(tsql.Group{
+					Name:     b.Unique("ag"),
+					External: true,
+					Lease:    15 * time.Second,
+					First:    b.Replica(0, ag.ModeSynchronous),
+				}, time.Time{})
 				r := b.As(0, productLogin, productPassword, create)
 				if r.OK() {
 					return reads("yes", "%v", r)
@@ -27,8 +37,14 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "join-rights", Says: "May such a login run JOIN?", Source: "dry run Q1", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "GroupNeedsSysadmin=false"}, {Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"}},
+			ID:      "join-rights",
+			Says:    "May such a login run JOIN?",
+			Source:  "dry run Q1",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "GroupNeedsSysadmin=false"},
+				{Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
@@ -45,15 +61,29 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-10", Says: "A group can be made with a write lease of 10 s, the shortest that the product uses", Source: "dry run Q1",
+			ID:     "lease-10",
+			Says:   "A group can be made with a write lease of 10 s, the shortest that the product uses",
+			Source: "dry run Q1",
 			Try: func(b *Bench) Answer {
-				r := b.Try(0, tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, Lease: 10 * time.Second, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+				r := b.Try(0, tsql.CreateGroup(tsql.Group{
+					Name:     b.Unique("ag"),
+					External: true,
+					Lease:    10 * time.Second,
+					First:    b.Replica(0, ag.ModeSynchronous),
+				}, time.Time{}))
 				return either(r.OK(), "%v", r)
 			},
 		},
 		{
-			ID: "lease-unit", Says: "In which unit does write_lease_remaining_ticks count?", Source: "field guide, open point 5",
-			Readings: []Choice{{Reading: "milliseconds", Setting: "LeaseIn100ns=false"}, {Reading: "seconds", Setting: ""}, {Reading: "100 ns", Setting: "LeaseIn100ns=true"}, {Reading: "microseconds", Setting: ""}},
+			ID:     "lease-unit",
+			Says:   "In which unit does write_lease_remaining_ticks count?",
+			Source: "field guide, open point 5",
+			Readings: []Choice{
+				{Reading: "milliseconds", Setting: "LeaseIn100ns=false"},
+				{Reading: "seconds", Setting: ""},
+				{Reading: "100 ns", Setting: "LeaseIn100ns=true"},
+				{Reading: "microseconds", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, Lease: 10 * time.Second})
 				const lease = 100 * time.Second
@@ -64,7 +94,12 @@ func first() []Claim {
 				for _, u := range []struct {
 					name string
 					unit time.Duration
-				}{{name: "milliseconds", unit: time.Millisecond}, {name: "seconds", unit: time.Second}, {name: "100 ns", unit: 100}, {name: "microseconds", unit: time.Microsecond}} {
+				}{
+					{name: "milliseconds", unit: time.Millisecond},
+					{name: "seconds", unit: time.Second},
+					{name: "100 ns", unit: 100},
+					{name: "microseconds", unit: time.Microsecond},
+				} {
 					if full := int64(lease / u.unit); left <= full && left > full/2 {
 						return reads(u.name, "up to %d after a renewal of 100 s", full)
 					}
@@ -73,13 +108,22 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-end", Says: "What is a primary whose write lease has run out?", Source: "field guide, row 13 and open point 4; real servers (a) 3", Servers: 3,
-			Readings: []Choice{{Reading: "still PRIMARY, its databases are closed", Setting: "LapseResolves=false"}, {Reading: "RESOLVING", Setting: "LapseResolves=true"}},
+			ID:      "lease-end",
+			Says:    "What is a primary whose write lease has run out?",
+			Source:  "field guide, row 13 and open point 4; real servers (a) 3",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "still PRIMARY, its databases are closed", Setting: "LapseResolves=false"},
+				{Reading: "RESOLVING", Setting: "LapseResolves=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				var r Reply
 				// A commit on the way when the lease ends may get no answer, for as long as it is waited for.
-				b.Until("writes are refused", func() bool { r = a.InsertFor(0, 5*time.Second); return !r.OK() && !r.Silent() })
+				b.Until("writes are refused", func() bool {
+					r = a.InsertFor(0, 5*time.Second)
+					return !r.OK() && !r.Silent()
+				})
 				b.Soon(2*time.Second, func() bool { return a.Role(0) != "PRIMARY" })
 				role := a.Role(0)
 				if role == "PRIMARY" {
@@ -89,8 +133,14 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-end-sessions", Says: "May a session that was there before the write lease ran out go on writing?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "LapseSparesSessions=false"}, {Reading: "yes", Setting: "LapseSparesSessions=true"}},
+			ID:      "lease-end-sessions",
+			Says:    "May a session that was there before the write lease ran out go on writing?",
+			Source:  "real servers (e) 1",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "LapseSparesSessions=false"},
+				{Reading: "yes", Setting: "LapseSparesSessions=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				s := b.SA(0)
@@ -107,8 +157,14 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-end-transaction", Says: "May a transaction be committed that was open when the write lease ran out?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "LapseSparesSessions=false"}, {Reading: "yes", Setting: "LapseSparesSessions=true"}},
+			ID:      "lease-end-transaction",
+			Says:    "May a transaction be committed that was open when the write lease ran out?",
+			Source:  "real servers (e) 1",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "LapseSparesSessions=false"},
+				{Reading: "yes", Setting: "LapseSparesSessions=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				s := b.SA(0)
@@ -127,7 +183,10 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-renewed-late", Says: "After a write lease has run out, a renewal opens the databases again, without FAILOVER", Source: "real servers (e) 2", Servers: 3,
+			ID:       "lease-renewed-late",
+			Says:     "After a write lease has run out, a renewal opens the databases again, without FAILOVER",
+			Source:   "real servers (e) 2",
+			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: "LapseResolves=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
@@ -140,8 +199,16 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "lease-late-renewal", Says: "Can a renewal of the write lease wait inside the server and take effect after its client has gone?", Source: "dry run Q2", Servers: 3,
-			Readings: []Choice{{Reading: "renewals do not wait", Setting: "RenewalsQueue=false"}, {Reading: "yes, it takes effect late", Setting: "RenewalsQueue=true"}, {Reading: "it waits and is dropped with its client", Setting: ""}},
+			ID: "lease-late-renewal",
+			Says: "Can a renewal of the write lease wait inside the server and take effect after its " +
+				"client has gone?",
+			Source:  "dry run Q2",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "renewals do not wait", Setting: "RenewalsQueue=false"},
+				{Reading: "yes, it takes effect late", Setting: "RenewalsQueue=true"},
+				{Reading: "it waits and is dropped with its client", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				const lease = 25 * time.Second
 				a := b.Make(Group{Lease: lease, Databases: 1})
@@ -168,8 +235,15 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "offline-hardened", Says: "Once a primary without clients is OFFLINE, is a target that lacks nothing behind it in last_hardened_lsn?", Source: "real servers (e) 4", Servers: 3,
-			Readings: []Choice{{Reading: "no, equal", Setting: "OfflineWrites=false"}, {Reading: "yes", Setting: "OfflineWrites=true"}},
+			ID: "offline-hardened",
+			Says: "Once a primary without clients is OFFLINE, is a target that lacks nothing behind it in " +
+				"last_hardened_lsn?",
+			Source:  "real servers (e) 4",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no, equal", Setting: "OfflineWrites=false"},
+				{Reading: "yes", Setting: "OfflineWrites=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Insert(0); !r.OK() {
@@ -189,8 +263,14 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "failover-not-synchronized", Says: "Is FAILOVER refused on a copy that the configuration does not call synchronized?", Source: "field guide, row 5; safety fact 8", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "FailoverIgnoresSyncMark=false"}, {Reading: "no", Setting: "FailoverIgnoresSyncMark=true"}},
+			ID:      "failover-not-synchronized",
+			Says:    "Is FAILOVER refused on a copy that the configuration does not call synchronized?",
+			Source:  "field guide, row 5; safety fact 8",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "FailoverIgnoresSyncMark=false"},
+				{Reading: "no", Setting: "FailoverIgnoresSyncMark=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -209,26 +289,40 @@ func first() []Claim {
 			},
 		},
 		{
-			ID: "failover-without-database", Says: "FAILOVER is refused (41142) on a replica that lacks one of the group's databases", Source: "field guide §4; safety fact 8", Servers: 3,
+			ID:      "failover-without-database",
+			Says:    "FAILOVER is refused (41142) on a replica that lacks one of the group's databases",
+			Source:  "field guide §4; safety fact 8",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Servers[1].Name())[0]) // MANUAL
 				second := a.AddDatabase()
 				b.Until("the other secondary has it", func() bool {
 					b.Alone(0, tsql.Checkpoint(second))
-					return b.Peek(2, "SELECT state_desc FROM sys.databases WHERE replica_id IS NOT NULL AND name = "+tsql.Literal(second)) == "ONLINE"
+					return b.Peek(2,
+						"SELECT state_desc FROM sys.databases WHERE replica_id IS NOT NULL AND name = "+
+							tsql.Literal(second)) == "ONLINE"
 				})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				return refused(a.Failover(1, false), 41142)
 			},
 		},
 		{
-			ID: "failover-after-offline", Says: "May a synchronized secondary that was taken OFFLINE become primary?", Source: "real servers (e) 9; safety fact 12", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "OfflineClearsSyncMark=false"}, {Reading: "no", Setting: "OfflineClearsSyncMark=true"}},
-			Try:      func(b *Bench) Answer { return promised(b, func(a *AG) Reply { return a.Offline(1) }) },
+			ID:      "failover-after-offline",
+			Says:    "May a synchronized secondary that was taken OFFLINE become primary?",
+			Source:  "real servers (e) 9; safety fact 12",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "OfflineClearsSyncMark=false"},
+				{Reading: "no", Setting: "OfflineClearsSyncMark=true"},
+			},
+			Try: func(b *Bench) Answer { return promised(b, func(a *AG) Reply { return a.Offline(1) }) },
 		},
 		{
-			ID: "failover-after-stopped-endpoint", Says: "May one whose endpoint was stopped?", Source: "real servers (e) 9", Servers: 3,
+			ID:       "failover-after-stopped-endpoint",
+			Says:     "May one whose endpoint was stopped?",
+			Source:   "real servers (e) 9",
+			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				return promised(b, func(*AG) Reply { return b.Try(1, tsql.StopEndpoint("mirroring")) })

@@ -22,7 +22,10 @@ import (
 func groups() []Claim {
 	return []Claim{
 		{
-			ID: "fresh-group-health", Says: "A fresh group without databases is NOT_HEALTHY, though its replicas are connected", Source: "field guide, row 1", Servers: 2,
+			ID:      "fresh-group-health",
+			Says:    "A fresh group without databases is NOT_HEALTHY, though its replicas are connected",
+			Source:  "field guide, row 1",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				b.Until("the secondary is connected", func() bool { return a.Seen(0, 1, "connected_state") == "1" })
@@ -32,7 +35,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "failover-needs-key", Says: "FAILOVER without the session key external_cluster is refused with 47104 and changes nothing", Source: "field guide, row 2 and open point 2", Servers: 3,
+			ID:      "failover-needs-key",
+			Says:    "FAILOVER without the session key external_cluster is refused with 47104 and changes nothing",
+			Source:  "field guide, row 2 and open point 2",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				r := b.Try(1, failover(a.Name))
@@ -40,7 +46,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "reset-clears-key", Says: "A connection that goes back to its pool loses the session key", Source: "field guide, row 3", Servers: 3,
+			ID:      "reset-clears-key",
+			Says:    "A connection that goes back to its pool loses the session key",
+			Source:  "field guide, row 3",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				db := b.pool(1, "master")
@@ -54,7 +63,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "reset-needs-database", Says: "A pooled connection whose database cannot be opened any more fails, and does not continue in master", Source: "Microsoft on error 18056",
+			ID: "reset-needs-database",
+			Says: "A pooled connection whose database cannot be opened any more fails, " +
+				"and does not continue in master",
+			Source:      "Microsoft on error 18056",
 			Unsimulated: "the session continues in master",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
@@ -68,20 +80,29 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "failover-on-primary", Says: "FAILOVER on the primary is refused with 41122", Source: "field guide, row 4", Servers: 2,
+			ID:      "failover-on-primary",
+			Says:    "FAILOVER on the primary is refused with 41122",
+			Source:  "field guide, row 4",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				return refused(b.Make(Group{Replicas: 2, Databases: 1}).Failover(0, false), 41122)
 			},
 		},
 		{
-			ID: "failover-of-dead-primary", Says: "A synchronized secondary takes over from a dead primary, although its own row no longer says SYNCHRONIZED", Source: "field guide, row 6", Servers: 3,
+			ID: "failover-of-dead-primary",
+			Says: "A synchronized secondary takes over from a dead primary, although its own row no longer " +
+				"says SYNCHRONIZED",
+			Source:  "field guide, row 6",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Insert(0); !r.OK() {
 					b.Stop("write: %v", r)
 				}
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
-				b.Until("the copy is not SYNCHRONIZED", func() bool { return a.Copy(1, 1, "synchronization_state") != "2" })
+				b.Until("the copy is not SYNCHRONIZED", func() bool {
+					return a.Copy(1, 1, "synchronization_state") != "2"
+				})
 				r := a.Failover(1, false)
 				if !r.OK() {
 					return either(false, "%v", r)
@@ -92,13 +113,22 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "restarted-primary", Says: "What is a primary after its server was killed and has started again?", Source: "field guide, row 10; safety fact 10", Servers: 3,
-			Readings: []Choice{{Reading: "RESOLVING, its databases are closed", Setting: "RestartKeepsPrimary=false"}, {Reading: "PRIMARY", Setting: "RestartKeepsPrimary=true"}},
+			ID:      "restarted-primary",
+			Says:    "What is a primary after its server was killed and has started again?",
+			Source:  "field guide, row 10; safety fact 10",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "RESOLVING, its databases are closed", Setting: "RestartKeepsPrimary=false"},
+				{Reading: "PRIMARY", Setting: "RestartKeepsPrimary=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(0)
 				role := "NULL"
-				b.Until("it has a role", func() bool { role = a.Role(0); return role != "NULL" && role != "" && role != none })
+				b.Until("it has a role", func() bool {
+					role = a.Role(0)
+					return role != "NULL" && role != "" && role != none
+				})
 				if role == "RESOLVING" {
 					return reads("RESOLVING, its databases are closed", "%v", a.Insert(0))
 				}
@@ -106,7 +136,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "restarted-lease", Says: "After a restart the remaining write lease is NULL", Source: "real servers (d); columns (c) 9", Servers: 3,
+			ID:      "restarted-lease",
+			Says:    "After a restart the remaining write lease is NULL",
+			Source:  "real servers (d); columns (c) 9",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: time.Minute, Databases: 1})
 				b.Restart(0)
@@ -116,8 +149,14 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "planned-failover-alive", Says: "What does the old primary do when another replica runs FAILOVER while both live?", Source: "field guide, row 12 and open point 1; real servers (e) 7", Servers: 3,
-			Readings: []Choice{{Reading: "it steps down by itself", Setting: "Planned=inplace"}, {Reading: "it keeps calling itself PRIMARY", Setting: "Planned=sticky"}},
+			ID:      "planned-failover-alive",
+			Says:    "What does the old primary do when another replica runs FAILOVER while both live?",
+			Source:  "field guide, row 12 and open point 1; real servers (e) 7",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "it steps down by itself", Setting: "Planned=inplace"},
+				{Reading: "it keeps calling itself PRIMARY", Setting: "Planned=sticky"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Failover(1, false); !r.OK() {
@@ -131,18 +170,30 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "lease-not-shorter", Says: "A write lease cannot be made shorter than what remains of it (47119)", Source: "field guide, row 14", Servers: 1,
+			ID:      "lease-not-shorter",
+			Says:    "A write lease cannot be made shorter than what remains of it (47119)",
+			Source:  "field guide, row 14",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				return refused(b.Make(Group{Replicas: 1, Lease: time.Minute}).Renew(0, 5*time.Second), 47119)
 			},
 		},
 		{
-			ID: "no-lease", Says: "A group that was made without a write lease refuses one (47116)", Source: "field guide, row 15", Servers: 1,
-			Try: func(b *Bench) Answer { return refused(b.Make(Group{Replicas: 1}).Renew(0, time.Minute), 47116) },
+			ID:      "no-lease",
+			Says:    "A group that was made without a write lease refuses one (47116)",
+			Source:  "field guide, row 15",
+			Servers: 1,
+			Try:     func(b *Bench) Answer { return refused(b.Make(Group{Replicas: 1}).Renew(0, time.Minute), 47116) },
 		},
 		{
-			ID: "lease-refusal-alone", Says: "Does 47116 come alone or with a second error?", Source: "dry run Q5", Servers: 1,
-			Readings: []Choice{{Reading: "alone", Setting: "LeaseRefusedTwice=false"}, {Reading: "with a second one", Setting: "LeaseRefusedTwice=true"}},
+			ID:      "lease-refusal-alone",
+			Says:    "Does 47116 come alone or with a second error?",
+			Source:  "dry run Q5",
+			Servers: 1,
+			Readings: []Choice{
+				{Reading: "alone", Setting: "LeaseRefusedTwice=false"},
+				{Reading: "with a second one", Setting: "LeaseRefusedTwice=true"},
+			},
 			Try: func(b *Bench) Answer {
 				r := b.Make(Group{Replicas: 1}).Renew(0, time.Minute)
 				if !r.Has(47116) {
@@ -155,14 +206,19 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "remove-replica-without-quorum", Says: "Without a majority, REMOVE REPLICA waits and current_configuration_commit_start_time_utc is set", Source: "field guide, row 17", Servers: 3,
+			ID:      "remove-replica-without-quorum",
+			Says:    "Without a majority, REMOVE REPLICA waits and current_configuration_commit_start_time_utc is set",
+			Source:  "field guide, row 17",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
 				done := b.background(0, patience, tsql.RemoveReplica(a.Name, b.Servers[2].Name()))
-				pending := b.Soon(10*time.Second, func() bool { return a.Own(0, "current_configuration_commit_start_time_utc") != "NULL" })
+				pending := b.Soon(10*time.Second, func() bool {
+					return a.Own(0, "current_configuration_commit_start_time_utc") != "NULL"
+				})
 				select {
 				case r := <-done:
 					return either(false, "%v", r)
@@ -172,14 +228,22 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "too-few-secondaries", Says: "What do clients see while fewer secondaries are synchronized than commits must wait for?", Source: "field guide, row 18 and open point 13", Servers: 3,
-			Readings: []Choice{{Reading: "the database is closed", Setting: "UnmetWaits=false"}, {Reading: "commits wait", Setting: "UnmetWaits=true"}},
+			ID:      "too-few-secondaries",
+			Says:    "What do clients see while fewer secondaries are synchronized than commits must wait for?",
+			Source:  "field guide, row 18 and open point 13",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "the database is closed", Setting: "UnmetWaits=false"},
+				{Reading: "commits wait", Setting: "UnmetWaits=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
-				b.Until("the primary notices", func() bool { return a.Seen(0, 1, "connected_state") == "0" && a.Seen(0, 2, "connected_state") == "0" })
+				b.Until("the primary notices", func() bool {
+					return a.Seen(0, 1, "connected_state") == "0" && a.Seen(0, 2, "connected_state") == "0"
+				})
 				r := b.SA(0).TryFor(5*time.Second, a.insert())
 				if r.Silent() {
 					return reads("commits wait", "%v for 5 s", r)
@@ -188,7 +252,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "frozen-secondary", Says: "A frozen synchronous secondary holds up commits for the session time-out of 10 s, and no longer", Source: "field guide, row 19", Servers: 3,
+			ID:      "frozen-secondary",
+			Says:    "A frozen synchronous secondary holds up commits for the session time-out of 10 s, and no longer",
+			Source:  "field guide, row 19",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
@@ -196,11 +263,19 @@ func groups() []Claim {
 				r := b.SA(0).TryFor(patience, a.insert())
 				took := time.Since(begin)
 				gone := b.Soon(5*time.Second, func() bool { return a.Seen(0, 1, "connected_state") == "0" })
-				return either(r.OK() && gone && took > 5*time.Second && took < 20*time.Second, "%v after %s", r, about(took, 10*time.Second))
+				return either(
+					r.OK() && gone && took > 5*time.Second && took < 20*time.Second,
+					"%v after %s",
+					r,
+					about(took, 10*time.Second),
+				)
 			},
 		},
 		{
-			ID: "stopped-endpoint", Says: "A replica whose endpoint is STOPPED is disconnected, and comes back by itself once it is STARTED", Source: "field guide, row 20", Servers: 3,
+			ID:      "stopped-endpoint",
+			Says:    "A replica whose endpoint is STOPPED is disconnected, and comes back by itself once it is STARTED",
+			Source:  "field guide, row 20",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.StopEndpoint("mirroring"))
@@ -211,7 +286,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "cut-network", Says: "A cut between two endpoints is noticed by both ends, and heals by itself", Source: "real servers (e) 12", Servers: 3,
+			ID:      "cut-network",
+			Says:    "A cut between two endpoints is noticed by both ends, and heals by itself",
+			Source:  "real servers (e) 12",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("cut", b.site.Cut(b.ctx, 0, 1))
@@ -219,11 +297,15 @@ func groups() []Claim {
 				third := a.Seen(0, 2, "connected_state")
 				b.Must("heal", b.site.Heal(b.ctx, 0, 1))
 				back := b.Soon(patience, func() bool { return a.Seen(0, 1, "connected_state") == "1" })
-				return either(back && third == "1", "disconnected, then connected again; the third replica stayed connected")
+				return either(back && third == "1",
+					"disconnected, then connected again; the third replica stayed connected")
 			},
 		},
 		{
-			ID: "add-simple", Says: "ADD DATABASE refuses the simple recovery model (1465)", Source: "field guide, row 21", Servers: 1,
+			ID:      "add-simple",
+			Says:    "ADD DATABASE refuses the simple recovery model (1465)",
+			Source:  "field guide, row 21",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				d := b.Unique("db")
@@ -232,7 +314,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "add-without-backup", Says: "ADD DATABASE refuses a database that was never backed up (1475)", Source: "field guide, row 21 and open point 14", Servers: 1,
+			ID:      "add-without-backup",
+			Says:    "ADD DATABASE refuses a database that was never backed up (1475)",
+			Source:  "field guide, row 21 and open point 14",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				d := b.Unique("db")
@@ -241,7 +326,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "add-after-nul", Says: "A full backup to NUL is enough for ADD DATABASE", Source: "field guide 2, row 36", Servers: 1,
+			ID:      "add-after-nul",
+			Says:    "A full backup to NUL is enough for ADD DATABASE",
+			Source:  "field guide 2, row 36",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				d := b.Unique("db")
@@ -251,8 +339,14 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "seeding-needs-grant", Says: "Does GRANT CREATE ANY DATABASE alone begin a seeding that was denied for want of it?", Source: "field guide, row 22; dry run F3", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "DeniedSeedingStays=false"}, {Reading: "no, SEEDING_MODE has to change too", Setting: "DeniedSeedingStays=true"}},
+			ID:      "seeding-needs-grant",
+			Says:    "Does GRANT CREATE ANY DATABASE alone begin a seeding that was denied for want of it?",
+			Source:  "field guide, row 22; dry run F3",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "DeniedSeedingStays=false"},
+				{Reading: "no, SEEDING_MODE has to change too", Setting: "DeniedSeedingStays=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
@@ -280,21 +374,40 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "create-twice", Says: "A second CREATE of the same group is refused with 41106", Source: "field guide, row 25", Servers: 1,
+			ID:      "create-twice",
+			Says:    "A second CREATE of the same group is refused with 41106",
+			Source:  "field guide, row 25",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
-				return refused(b.Try(0, withoutGuard(tsql.CreateGroup(tsql.Group{Name: a.Name, External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}), "CREATE AVAILABILITY")), 41106)
+				return refused(
+					b.Try(0, withoutGuard(
+						tsql.CreateGroup(tsql.Group{
+							Name:     a.Name,
+							External: true,
+							First:    b.Replica(0, ag.ModeSynchronous),
+						}, time.Time{}),
+						"CREATE AVAILABILITY",
+					)),
+					41106,
+				)
 			},
 		},
 		{
-			ID: "join-twice", Says: "So is a second JOIN", Source: "field guide, row 25", Servers: 2,
+			ID:      "join-twice",
+			Says:    "So is a second JOIN",
+			Source:  "field guide, row 25",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				return refused(b.Try(1, withoutGuard(tsql.Join(a.Name, true), "ALTER AVAILABILITY")), 41106)
 			},
 		},
 		{
-			ID: "diagnostics", Says: "sp_server_diagnostics answers in about 5 s with five components and a row for the group", Source: "field guide, row 26", Servers: 1,
+			ID:      "diagnostics",
+			Says:    "sp_server_diagnostics answers in about 5 s with five components and a row for the group",
+			Source:  "field guide, row 26",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				begin := time.Now()
@@ -313,34 +426,49 @@ func groups() []Claim {
 					}
 				}
 				slices.Sort(system)
-				return either(group && len(system) == 5 && took < 15*time.Second, "%s and the group, after %s", strings.Join(system, ", "), about(took, 5*time.Second))
+				return either(group && len(system) == 5 && took < 15*time.Second, "%s and the group, after %s",
+					strings.Join(system, ", "), about(took, 5*time.Second))
 			},
 		},
 		{
-			ID: "frozen-server", Says: "A frozen server takes TCP connections and says nothing", Source: "field guide, row 27", Servers: 1,
+			ID:      "frozen-server",
+			Says:    "A frozen server takes TCP connections and says nothing",
+			Source:  "field guide, row 27",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				b.Must("freeze", b.Servers[0].Freeze(b.ctx))
-				_, err := (&mssql.Dialer{LoginTimeout: 2 * time.Second}).Dial(b.ctx, b.Servers[0].Address(), mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return saPassword, nil }})
+				_, err := (&mssql.Dialer{LoginTimeout: 2 * time.Second}).Dial(b.ctx, b.Servers[0].Address(),
+					mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return saPassword, nil }})
 				kind := mssql.AsError(err).Kind
 				return either(err != nil && kind == ag.ErrTimeout, "%s", kind)
 			},
 		},
 		{
-			ID: "no-definition", Says: "A login with VIEW SERVER STATE alone sees the replica's role and no row of sys.availability_groups", Source: "field guide, row 28; field guide 2, row 72", Servers: 1,
+			ID: "no-definition",
+			Says: "A login with VIEW SERVER STATE alone sees the replica's role and no row of " +
+				"sys.availability_groups",
+			Source:  "field guide, row 28; field guide 2, row 72",
+			Servers: 1,
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 1})
 				u := b.Unique("reader")
 				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", "GRANT VIEW SERVER STATE TO "+u)
-				r := b.As(0, u, productPassword, "SELECT (SELECT COUNT(*) FROM sys.availability_groups) AS g, (SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states WHERE role = 1) AS r")
+				r := b.As(0, u, productPassword,
+					"SELECT (SELECT COUNT(*) FROM sys.availability_groups) AS g, "+
+						"(SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states WHERE role = 1) AS r")
 				if !r.OK() {
 					return either(false, "%v", r)
 				}
 				row := r.Results[0].Row(0)
-				return either(row.Int("g") == 0 && row.Int("r") == 1, "groups: %d, primary replicas: %d", row.Int("g"), row.Int("r"))
+				return either(row.Int("g") == 0 && row.Int("r") == 1, "groups: %d, primary replicas: %d",
+					row.Int("g"), row.Int("r"))
 			},
 		},
 		{
-			ID: "force-suspends", Says: "FORCE_FAILOVER_ALLOW_DATA_LOSS leaves the other copies suspended until RESUME", Source: "field guide, row 29", Servers: 3,
+			ID:      "force-suspends",
+			Says:    "FORCE_FAILOVER_ALLOW_DATA_LOSS leaves the other copies suspended until RESUME",
+			Source:  "field guide, row 29",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -362,7 +490,10 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "attention", Says: "A statement that waits for the group can be canceled: the server confirms it at once", Source: "field guide, row 30", Servers: 3,
+			ID:      "attention",
+			Says:    "A statement that waits for the group can be canceled: the server confirms it at once",
+			Source:  "field guide, row 30",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				for _, i := range []int{1, 2} {
@@ -379,7 +510,9 @@ func groups() []Claim {
 					b.Stop("the statement does not wait: %v", err)
 				}
 				// The driver waits 5 s for the confirmation.
-				return either(time.Since(begin) < 6*time.Second && errors.Is(err, context.DeadlineExceeded), "confirmed")
+				return either(
+					time.Since(begin) < 6*time.Second && errors.Is(err, context.DeadlineExceeded), "confirmed",
+				)
 			},
 		},
 	}
@@ -389,7 +522,12 @@ const key = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'
 
 // pool is the driver as applications use it, with one connection.
 func (b *Bench) pool(i int, database string) *sql.DB {
-	u := url.URL{Scheme: "sqlserver", User: url.UserPassword("sa", saPassword), Host: b.Servers[i].Address(), RawQuery: "TrustServerCertificate=true&database=" + database}
+	u := url.URL{
+		Scheme:   "sqlserver",
+		User:     url.UserPassword("sa", saPassword),
+		Host:     b.Servers[i].Address(),
+		RawQuery: "TrustServerCertificate=true&database=" + database,
+	}
 	db, err := sql.Open("sqlserver", u.String())
 	b.Must("open a pool", err)
 	db.SetMaxOpenConns(1)

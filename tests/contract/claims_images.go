@@ -35,8 +35,11 @@ func images() []Claim {
 	}
 	return []Claim{
 		{
-			ID: "first-logins", Says: "A new server takes connections before sa has its password, and answers 18456 until then", Source: "real images (a) 12", Fresh: true,
-			Env: []string{"MSSQLSIM_SETUP_SECONDS=5"},
+			ID:     "first-logins",
+			Says:   "A new server takes connections before sa has its password, and answers 18456 until then",
+			Source: "real images (a) 12",
+			Fresh:  true,
+			Env:    []string{"MSSQLSIM_SETUP_SECONDS=5"},
 			Try: func(b *Bench) Answer {
 				refused := false
 				in := b.Soon(3*patience, func() bool {
@@ -48,7 +51,11 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "interrupted-first-start", Says: "Can sa ever log in to a server that was killed in its first start, between master and the password?", Source: "real images (a) 3", Fresh: true,
+			ID: "interrupted-first-start",
+			Says: "Can sa ever log in to a server that was killed in its first start, " +
+				"between master and the password?",
+			Source:   "real images (a) 3",
+			Fresh:    true,
 			Env:      []string{"MSSQLSIM_SETUP_SECONDS=5"},
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -71,11 +78,19 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "moved-master", Says: "A server that does not find master at its configured place makes a new one, and knows no database", Source: "real images (a) 5", Own: true,
+			ID:     "moved-master",
+			Says:   "A server that does not find master at its configured place makes a new one, and knows no database",
+			Source: "real images (a) 5",
+			Own:    true,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				elsewhere := strings.TrimSuffix(b.file(0, ""), "/data/") + "/log/"
-				b.Configure(0, "filelocation", "masterdatafile = "+elsewhere+"master.mdf", "masterlogfile = "+elsewhere+"mastlog.ldf")
+				b.Configure(
+					0,
+					"filelocation",
+					"masterdatafile = "+elsewhere+"master.mdf",
+					"masterlogfile = "+elsewhere+"mastlog.ldf",
+				)
 				b.Up(0)
 				known := b.Get(0, "SELECT COUNT(*) FROM sys.databases WHERE name = N'"+d+"'")
 				files, err := b.Servers[0].Files(b.ctx, "log")
@@ -84,17 +99,35 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "ecdsa-authority", Says: "Does a server take an RSA certificate that an ECDSA authority has signed?", Source: "real images (a) 6", Own: true,
-			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it makes one of its own", Setting: ""}, {Reading: "no, it does not start", Setting: ""}},
-			Try:      func(b *Bench) Answer { return b.presents("sql-0") },
+			ID:     "ecdsa-authority",
+			Says:   "Does a server take an RSA certificate that an ECDSA authority has signed?",
+			Source: "real images (a) 6",
+			Own:    true,
+			Readings: []Choice{
+				{Reading: "yes", Setting: ""},
+				{Reading: "no, it makes one of its own", Setting: ""},
+				{Reading: "no, it does not start", Setting: ""},
+			},
+			Try: func(b *Bench) Answer { return b.presents("sql-0") },
 		},
 		{
-			ID: "long-common-name", Says: "Does it take one whose common name is longer than 64 characters?", Source: "real images (a) 6", Own: true,
-			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it makes one of its own", Setting: ""}, {Reading: "no, it does not start", Setting: ""}},
-			Try:      func(b *Bench) Answer { return b.presents(strings.Repeat("long-", 13) + "name") },
+			ID:     "long-common-name",
+			Says:   "Does it take one whose common name is longer than 64 characters?",
+			Source: "real images (a) 6",
+			Own:    true,
+			Readings: []Choice{
+				{Reading: "yes", Setting: ""},
+				{Reading: "no, it makes one of its own", Setting: ""},
+				{Reading: "no, it does not start", Setting: ""},
+			},
+			Try: func(b *Bench) Answer { return b.presents(strings.Repeat("long-", 13) + "name") },
 		},
 		{
-			ID: "ciphers-without-ecdhe", Says: "Does a Go client get in where network.tlsciphers has no ECDHE suite, if it does not ask for the old ones?", Source: "real images (a) 8", Own: true,
+			ID: "ciphers-without-ecdhe",
+			Says: "Does a Go client get in where network.tlsciphers has no ECDHE suite, " +
+				"if it does not ask for the old ones?",
+			Source:   "real images (a) 8",
+			Own:      true,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				root, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -114,7 +147,11 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "force-strict", Says: "Does network.forcestrict shut out clients that do not speak TDS 8?", Source: "field guide, open point 24", From: 16, Own: true,
+			ID:       "force-strict",
+			Says:     "Does network.forcestrict shut out clients that do not speak TDS 8?",
+			Source:   "field guide, open point 24",
+			From:     16,
+			Own:      true,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Configure(0, "network", "forcestrict = 1")
@@ -131,14 +168,20 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "early-name", Says: "Is @@SERVERNAME ever NULL right after a start?", Source: "real images (a) 14", Own: true,
+			ID:       "early-name",
+			Says:     "Is @@SERVERNAME ever NULL right after a start?",
+			Source:   "real images (a) 14",
+			Own:      true,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				for range 3 {
 					b.Must("kill", b.Servers[0].Kill(b.ctx))
 					b.Must("start", b.Servers[0].Start(b.ctx))
 					name := ""
-					b.Until("the first login", func() bool { name = b.Peek(0, "SELECT @@SERVERNAME"); return name != "" })
+					b.Until("the first login", func() bool {
+						name = b.Peek(0, "SELECT @@SERVERNAME")
+						return name != ""
+					})
 					if name == "NULL" {
 						return reads("yes", "")
 					}
@@ -147,8 +190,15 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "restart-time", Says: "How long after a kill does a server take logins again?", Source: "field guide, open point 27", Own: true,
-			Readings: []Choice{{Reading: "under 20 s", Setting: ""}, {Reading: "up to a minute", Setting: ""}, {Reading: "longer", Setting: ""}},
+			ID:     "restart-time",
+			Says:   "How long after a kill does a server take logins again?",
+			Source: "field guide, open point 27",
+			Own:    true,
+			Readings: []Choice{
+				{Reading: "under 20 s", Setting: ""},
+				{Reading: "up to a minute", Setting: ""},
+				{Reading: "longer", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				begin := time.Now()
@@ -164,12 +214,19 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "groups-switched-off", Says: "Which error does CREATE AVAILABILITY GROUP give where groups are not enabled?", Source: "field guide, open point 19; field guide 2 §13.2", Fresh: true,
+			ID:       "groups-switched-off",
+			Says:     "Which error does CREATE AVAILABILITY GROUP give where groups are not enabled?",
+			Source:   "field guide, open point 19; field guide 2 §13.2",
+			Fresh:    true,
 			Env:      []string{"MSSQL_ENABLE_HADR=0"},
 			Readings: []Choice{{Reading: "35221", Setting: ""}, {Reading: "47105", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Up(0)
-				r := b.Try(0, tsql.CreateGroup(tsql.Group{Name: "ag", External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+				r := b.Try(0, tsql.CreateGroup(tsql.Group{
+					Name:     "ag",
+					External: true,
+					First:    b.Replica(0, ag.ModeSynchronous),
+				}, time.Time{}))
 				switch {
 				case r.Has(35221):
 					return reads("35221", "")
@@ -180,7 +237,9 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "standard-group", Says: "Does Standard edition make a group that is not BASIC?", Source: "real servers (e) 13; field guide 2 §20.5",
+			ID:       "standard-group",
+			Says:     "Does Standard edition make a group that is not BASIC?",
+			Source:   "real servers (e) 13; field guide 2 §20.5",
 			Env:      []string{"MSSQL_PID=Standard"},
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -191,11 +250,15 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "basic-commit-rule", Says: "A basic group takes no commit rule above 0", Source: "real servers 1.1 no. 8 and (e) 13", Servers: 2,
-			Env: []string{"MSSQL_PID=Standard"},
+			ID:      "basic-commit-rule",
+			Says:    "A basic group takes no commit rule above 0",
+			Source:  "real servers 1.1 no. 8 and (e) 13",
+			Servers: 2,
+			Env:     []string{"MSSQL_PID=Standard"},
 			Try: func(b *Bench) Answer {
 				create := withoutGuard(basic(b), "CREATE AVAILABILITY")
-				create = strings.Replace(strings.Replace(create, "WITH (", "WITH (BASIC, ", 1), ", REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0", "", 1)
+				create = strings.Replace(strings.Replace(create, "WITH (", "WITH (BASIC, ", 1),
+					", REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0", "", 1)
 				b.Do(0, create)
 				a := &AG{b: b, Name: b.Get(0, "SELECT MIN(name) FROM sys.availability_groups"), n: 2}
 				second := b.Replica(1, ag.ModeSynchronous)
@@ -207,13 +270,23 @@ func images() []Claim {
 			},
 		},
 		{
-			ID: "standard-developer", Says: "What does a server of 2025 call its edition with MSSQL_PID=DeveloperStandard?", Source: "field guide, open point 23", From: 17, Fresh: true,
-			Env:      []string{"MSSQL_PID=DeveloperStandard"},
-			Readings: []Choice{{Reading: "Standard Developer Edition (64-bit)", Setting: ""}, {Reading: "Developer Edition (64-bit)", Setting: ""}},
-			Try:      func(b *Bench) Answer { b.Up(0); return reads(edition(b), "") },
+			ID:     "standard-developer",
+			Says:   "What does a server of 2025 call its edition with MSSQL_PID=DeveloperStandard?",
+			Source: "field guide, open point 23",
+			From:   17,
+			Fresh:  true,
+			Env:    []string{"MSSQL_PID=DeveloperStandard"},
+			Readings: []Choice{
+				{Reading: "Standard Developer Edition (64-bit)", Setting: ""},
+				{Reading: "Developer Edition (64-bit)", Setting: ""},
+			},
+			Try: func(b *Bench) Answer { b.Up(0); return reads(edition(b), "") },
 		},
 		{
-			ID: "edition-changes", Says: "Does another MSSQL_PID count on a volume that exists?", Source: "field guide 2, open point 46", Fresh: true,
+			ID:       "edition-changes",
+			Says:     "Does another MSSQL_PID count on a volume that exists?",
+			Source:   "field guide 2, open point 46",
+			Fresh:    true,
 			Env:      []string{"MSSQL_PID=Express"},
 			Readings: []Choice{{Reading: "yes, from the next start", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -260,14 +333,29 @@ func (b *Bench) encrypt(root crypto.Signer, commonName string, settings ...strin
 	leaf, err := rsa.GenerateKey(rand.Reader, 2048)
 	b.Must("make a key", err)
 	now := time.Now()
-	issuer := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: authority}, NotBefore: now.Add(-24 * time.Hour), NotAfter: now.Add(24 * time.Hour)}
-	subject := &x509.Certificate{SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: commonName}, DNSNames: []string{"sql-0"}, NotBefore: issuer.NotBefore, NotAfter: issuer.NotAfter,
-		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
+	issuer := &x509.Certificate{
+		SerialNumber: big.NewInt(1),
+		Subject:      pkix.Name{CommonName: authority},
+		NotBefore:    now.Add(-24 * time.Hour),
+		NotAfter:     now.Add(24 * time.Hour),
+	}
+	subject := &x509.Certificate{
+		SerialNumber: big.NewInt(2),
+		Subject:      pkix.Name{CommonName: commonName},
+		DNSNames:     []string{"sql-0"},
+		NotBefore:    issuer.NotBefore,
+		NotAfter:     issuer.NotAfter,
+		KeyUsage:     x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment,
+		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+	}
 	certificate, err := x509.CreateCertificate(rand.Reader, subject, issuer, leaf.Public(), root)
 	b.Must("sign the certificate", err)
 	private, err := x509.MarshalPKCS8PrivateKey(leaf)
 	b.Must("write the key", err)
-	for name, block := range map[string]*pem.Block{"tls.pem": {Type: "CERTIFICATE", Bytes: certificate}, "tls.key": {Type: "PRIVATE KEY", Bytes: private}} {
+	for name, block := range map[string]*pem.Block{
+		"tls.pem": {Type: "CERTIFICATE", Bytes: certificate},
+		"tls.key": {Type: "PRIVATE KEY", Bytes: private},
+	} {
 		b.Must("give the server "+name, b.Servers[0].Write(b.ctx, "data/"+name, pem.EncodeToMemory(block)))
 	}
 	b.Configure(0, "network", append(settings, "tlscert = "+b.file(0, "tls.pem"), "tlskey = "+b.file(0, "tls.key"))...)
@@ -311,14 +399,24 @@ func versions() []Claim {
 	}
 	return []Claim{
 		{
-			ID: "upgrade-scripts", Says: "After a change to the next major version logins get 18401 until its scripts are through", Source: "field guide 2, row 69", To: 16, Own: true, Within: upgradeTime,
-			Env: []string{"MSSQLSIM_SCRIPT_SECONDS=5"},
+			ID:     "upgrade-scripts",
+			Says:   "After a change to the next major version logins get 18401 until its scripts are through",
+			Source: "field guide 2, row 69",
+			To:     16,
+			Own:    true,
+			Within: upgradeTime,
+			Env:    []string{"MSSQLSIM_SCRIPT_SECONDS=5"},
 			Try: func(b *Bench) Answer {
 				return either(upgrade(b, productLogin, productPassword), "18401, then accepted")
 			},
 		},
 		{
-			ID: "upgrade-scripts-sa", Says: "Does sa get 18401 too?", Source: "real images (a) 4; field guide 2 §20.4", To: 16, Own: true, Within: upgradeTime,
+			ID:       "upgrade-scripts-sa",
+			Says:     "Does sa get 18401 too?",
+			Source:   "real images (a) 4; field guide 2 §20.4",
+			To:       16,
+			Own:      true,
+			Within:   upgradeTime,
 			Env:      []string{"MSSQLSIM_SCRIPT_SECONDS=5"},
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -329,7 +427,14 @@ func versions() []Claim {
 			},
 		},
 		{
-			ID: "newer-copy", Says: "The copy on a secondary of the next major version is synchronized and cannot be read before a failover", Source: "field guide 2, row 69", Servers: 2, To: 16, Own: true, Within: upgradeTime,
+			ID: "newer-copy",
+			Says: "The copy on a secondary of the next major version is synchronized and cannot be read " +
+				"before a failover",
+			Source:  "field guide 2, row 69",
+			Servers: 2,
+			To:      16,
+			Own:     true,
+			Within:  upgradeTime,
 			Try: func(b *Bench) Answer {
 				a := mixed(b)
 				read := "SELECT COUNT(*) FROM " + a.Databases[0] + ".dbo.t"
@@ -340,7 +445,14 @@ func versions() []Claim {
 			},
 		},
 		{
-			ID: "back-to-older", Says: "Once the newer server is primary, the older one gets no more log, and FAILOVER there is refused with 41191", Source: "field guide 2, row 70", Servers: 2, To: 16, Own: true, Within: upgradeTime,
+			ID: "back-to-older",
+			Says: "Once the newer server is primary, the older one gets no more log, " +
+				"and FAILOVER there is refused with 41191",
+			Source:  "field guide 2, row 70",
+			Servers: 2,
+			To:      16,
+			Own:     true,
+			Within:  upgradeTime,
 			Try: func(b *Bench) Answer {
 				a := mixed(b)
 				promote(a)

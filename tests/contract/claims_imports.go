@@ -47,26 +47,42 @@ func statedSize(option string) func(*Bench) Answer {
 func imports() []Claim {
 	const header = documented + "*RESTORE HEADERONLY*"
 	return []Claim{
-		{ID: "stated-size-compressed", Says: "`CompressedBackupSize` of a compressed backup is about the size of its file", Source: header, Try: statedSize("COMPRESSION")},
 		{
-			ID: "stated-size", Says: "`CompressedBackupSize` of a backup without compression is about the size of its file", Source: header, Try: statedSize("NO_COMPRESSION"),
+			ID:     "stated-size-compressed",
+			Says:   "`CompressedBackupSize` of a compressed backup is about the size of its file",
+			Source: header,
+			Try:    statedSize("COMPRESSION"),
+		},
+		{
+			ID:          "stated-size",
+			Says:        "`CompressedBackupSize` of a backup without compression is about the size of its file",
+			Source:      header,
+			Try:         statedSize("NO_COMPRESSION"),
 			Unsimulated: "only the server of tests/mssqlsim/windows states the true size of such a backup",
 		},
 		{
-			ID: "start-has-header", Says: "Does RESTORE HEADERONLY show the header of a backup from its first MiB, or its first half?", Source: "general knowledge",
-			Readings: []Choice{{Reading: "no", Setting: "StartHasHeader=false"}, {Reading: "yes", Setting: "StartHasHeader=true"}},
+			ID:     "start-has-header",
+			Says:   "Does RESTORE HEADERONLY show the header of a backup from its first MiB, or its first half?",
+			Source: "general knowledge",
+			Readings: []Choice{
+				{Reading: "no", Setting: "StartHasHeader=false"},
+				{Reading: "yes", Setting: "StartHasHeader=true"},
+			},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				r.cut(".bak", min(len(r.backupFile(".bak"))/2, 1<<20))
 				file := r.base + ".bak"
-				if !b.Try(0, tsql.MediaLabel(file), tsql.MediaHeaders(file, 1)).OK() || b.headers(file, 1)[0].Null("BackupFinishDate") {
+				if !b.Try(0, tsql.MediaLabel(file), tsql.MediaHeaders(file, 1)).OK() ||
+					b.headers(file, 1)[0].Null("BackupFinishDate") {
 					return reads("no", "")
 				}
 				return reads("yes", "")
 			},
 		},
 		{
-			ID: "stripes-and-sets", Says: "Each stripe alone lists the appended sets with the same GUIDs, and `FILE` chooses one of them", Source: header,
+			ID:     "stripes-and-sets",
+			Says:   "Each stripe alone lists the appended sets with the same GUIDs, and `FILE` chooses one of them",
+			Source: header,
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				both := []string{r.base + ".1", r.base + ".2"}
@@ -81,17 +97,22 @@ func imports() []Claim {
 			},
 		},
 		{
-			ID: "verify-cut-log", Says: "RESTORE VERIFYONLY refuses a log backup without checksums that lacks its last quarter", Source: documented + "*RESTORE VERIFYONLY*",
+			ID:     "verify-cut-log",
+			Says:   "RESTORE VERIFYONLY refuses a log backup without checksums that lacks its last quarter",
+			Source: documented + "*RESTORE VERIFYONLY*",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)"+strings.Repeat(", (1)", 99), "BACKUP LOG "+r.from+" TO DISK = N'"+r.base+".trn' WITH FORMAT, NO_CHECKSUM")
+				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)"+strings.Repeat(", (1)", 99),
+					"BACKUP LOG "+r.from+" TO DISK = N'"+r.base+".trn' WITH FORMAT, NO_CHECKSUM")
 				r.cut(".trn", len(r.backupFile(".trn"))*3/4)
 				reply := b.Try(0, tsql.VerifyBackup([]string{r.base + ".trn"}, 1))
 				return either(!reply.OK() && !reply.Silent(), "%v", reply)
 			},
 		},
 		{
-			ID: "differential-bridges", Says: "A differential backup can be restored after log backups, in the place of a missing one", Source: "general knowledge",
+			ID:     "differential-bridges",
+			Says:   "A differential backup can be restored after log backups, in the place of a missing one",
+			Source: "general knowledge",
 			Try: func(b *Bench) Answer {
 				r := b.chain(2)
 				b.Do(0, tsql.BackupDifferential(r.from, r.base+".dif"), r.full("NORECOVERY"), r.log(0, "NORECOVERY"))
@@ -100,15 +121,27 @@ func imports() []Claim {
 			},
 		},
 		{
-			ID: "closing-backup", Says: "The statement of a cutover leaves its database RESTORING, and its backup has the name and `IsForceOffline`; after the undo, the logs continue", Source: header,
+			ID: "closing-backup",
+			Says: "The statement of a cutover leaves its database RESTORING, and its backup has the name and " +
+				"`IsForceOffline`; after the undo, the logs continue",
+			Source: header,
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, tsql.CloseSourceManually(r.from, "cutover 1", r.base+"-0.trn"))
-				tail, state := b.headers(r.base+"-0.trn", 1)[0], b.Get(0, "SELECT state_desc FROM sys.databases WHERE name = N'"+r.from+"'")
-				b.Do(0, tsql.OpenSourceManually(r.from), "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)", tsql.BackupLog(r.from, r.base+"-1.trn"))
+				tail, state := b.headers(r.base+"-0.trn", 1)[0], b.Get(0,
+					"SELECT state_desc FROM sys.databases WHERE name = N'"+r.from+"'")
+				b.Do(0, tsql.OpenSourceManually(r.from), "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)",
+					tsql.BackupLog(r.from, r.base+"-1.trn"))
 				marked := tail.Bool("IsForceOffline") && tail.Text("BackupName") == "cutover 1"
-				reply := b.Try(0, r.full("NORECOVERY"), r.log(0, "NORECOVERY"), r.log(1, "RECOVERY"), tsql.OpenImported(r.to, true))
-				return either(marked && state == "RESTORING" && reply.OK(), "marked: %t; state: %s; restore: %v", marked, state, reply)
+				reply := b.Try(
+					0,
+					r.full("NORECOVERY"),
+					r.log(0, "NORECOVERY"),
+					r.log(1, "RECOVERY"),
+					tsql.OpenImported(r.to, true),
+				)
+				return either(marked && state == "RESTORING" && reply.OK(), "marked: %t; state: %s; restore: %v",
+					marked, state, reply)
 			},
 		},
 	}

@@ -12,22 +12,34 @@ import (
 func temporaryOwners() []Claim {
 	return []Claim{
 		{
-			ID: "creator-owns-database", Says: "A database that is created under EXECUTE AS LOGIN belongs to that login", Source: "Microsoft, CREATE DATABASE and EXECUTE AS",
+			ID:     "creator-owns-database",
+			Says:   "A database that is created under EXECUTE AS LOGIN belongs to that login",
+			Source: "Microsoft, CREATE DATABASE and EXECUTE AS",
 			Try: func(b *Bench) Answer {
 				login := b.Unique("creator")
 				db := b.Unique("db")
-				b.Do(0, tsql.CreateInitLogin(login, productPassword).Text(), tsql.CreateDatabase("", db, tsql.NewDatabase{Owner: login}), tsql.RevokeCreateDatabase(login))
+				b.Do(
+					0,
+					tsql.CreateInitLogin(login, productPassword).Text(),
+					tsql.CreateDatabase("", db, tsql.NewDatabase{Owner: login}),
+					tsql.RevokeCreateDatabase(login),
+				)
 				owner := b.Get(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'"+db+"'")
 				b.Do(0, "DROP DATABASE "+db, "DROP LOGIN "+login)
 				return either(owner == login, "the owner is %s", owner)
 			},
 		},
 		{
-			ID: "triggers-disabled-at-once", Says: "DISABLE TRIGGER ALL ON DATABASE works in single-user mode, with and without triggers, and the owner can then be changed", Source: "Microsoft, DISABLE TRIGGER",
+			ID: "triggers-disabled-at-once",
+			Says: "DISABLE TRIGGER ALL ON DATABASE works in single-user mode, with and without triggers, " +
+				"and the owner can then be changed",
+			Source: "Microsoft, DISABLE TRIGGER",
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
 				give := strings.Join(append(tsql.GiveDatabase(db, "sa"), tsql.SetMultiUser(db), "USE master"), "\n")
-				b.Do(0, give, "USE "+db+"; EXEC (N'CREATE TRIGGER t ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS ROLLBACK'); USE master", give)
+				b.Do(0, give,
+					"USE "+db+"; EXEC (N'CREATE TRIGGER t ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS "+
+						"ROLLBACK'); USE master", give)
 				enabled := b.Get(0, "SELECT COUNT(*) FROM "+db+".sys.triggers WHERE is_disabled = 0")
 				return either(enabled == "0", "%s triggers are enabled", enabled)
 			},

@@ -29,7 +29,9 @@ func accounts() []Claim {
 	}
 	return []Claim{
 		{
-			ID: "login-exists", Says: "CREATE LOGIN is refused with 15025 where the name exists, and with 15433 where the SID does", Source: "field guide 2 §15.2",
+			ID:     "login-exists",
+			Says:   "CREATE LOGIN is refused with 15025 where the name exists, and with 15433 where the SID does",
+			Source: "field guide 2 §15.2",
 			Try: func(b *Bench) Answer {
 				u := b.person(0, ", SID = "+sid)
 				defer b.Try(0, "DROP LOGIN "+u)
@@ -40,40 +42,56 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "login-own-sid", Says: "A login that is made without SID gets another one on each server", Source: "field guide 2 §15.7", Servers: 2,
+			ID:      "login-own-sid",
+			Says:    "A login that is made without SID gets another one on each server",
+			Source:  "field guide 2 §15.7",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				one := sidOf(b, 0, u)
 				other := sidOf(b, 1, u)
-				return either(len(one) == len(sid) && one != other, "16 bytes: %t; differ: %t", len(one) == len(sid), one != other)
+				return either(len(one) == len(sid) && one != other, "16 bytes: %t; differ: %t",
+					len(one) == len(sid), one != other)
 			},
 		},
 		{
-			ID: "login-in-transaction", Says: "ROLLBACK takes back a login, its rights and its roles", Source: "field guide 2 §15.2",
+			ID:     "login-in-transaction",
+			Says:   "ROLLBACK takes back a login, its rights and its roles",
+			Source: "field guide 2 §15.2",
 			Try: func(b *Bench) Answer {
 				u := b.Unique("person")
-				b.Do(0, "BEGIN TRANSACTION; CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'; GRANT VIEW SERVER STATE TO "+u+"; ALTER SERVER ROLE dbcreator ADD MEMBER "+u+"; ROLLBACK")
+				b.Do(0,
+					"BEGIN TRANSACTION; CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+
+						"'; GRANT VIEW SERVER STATE TO "+u+"; ALTER SERVER ROLE dbcreator ADD MEMBER "+u+"; ROLLBACK")
 				n := b.Get(0, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'"+u+"'")
 				return either(n == "0", "%s left", n)
 			},
 		},
 		{
-			ID: "login-weak", Says: "Under CHECK_POLICY a password of 5 characters is refused with 33062", Source: "field guide 2 §15.2",
+			ID:     "login-weak",
+			Says:   "Under CHECK_POLICY a password of 5 characters is refused with 33062",
+			Source: "field guide 2 §15.2",
 			Try: func(b *Bench) Answer {
 				return refused(b.Try(0, "CREATE LOGIN "+b.Unique("person")+" WITH PASSWORD = N'Aa1;x'"), 33062)
 			},
 		},
 		{
-			ID: "login-must-change", Says: "A login whose password must be changed gets 18488", Source: "field guide 2 §15.6",
+			ID:     "login-must-change",
+			Says:   "A login whose password must be changed gets 18488",
+			Source: "field guide 2 §15.6",
 			Try: func(b *Bench) Answer {
 				u := b.Unique("person")
-				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"' MUST_CHANGE, CHECK_EXPIRATION = ON, CHECK_POLICY = ON")
+				b.Do(0,
+					"CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+
+						"' MUST_CHANGE, CHECK_EXPIRATION = ON, CHECK_POLICY = ON")
 				return refused(b.As(0, u, productPassword, "SELECT 1"), 18488)
 			},
 		},
 		{
-			ID: "drop-logged-in", Says: "DROP LOGIN is refused with 15434 while it has a session", Source: catalog,
+			ID:     "drop-logged-in",
+			Says:   "DROP LOGIN is refused with 15434 while it has a session",
+			Source: catalog,
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				if _, r := b.Login(0, u, productPassword); !r.OK() {
@@ -83,7 +101,9 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "drop-owner", Says: "DROP LOGIN is refused with 15174 for the owner of a database", Source: catalog,
+			ID:     "drop-owner",
+			Says:   "DROP LOGIN is refused with 15174 for the owner of a database",
+			Source: catalog,
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				d := b.NewDatabase(0)
@@ -92,7 +112,9 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "rename-logged-in", Says: "Can a login be renamed while it has a session?", Source: "data and access §14",
+			ID:       "rename-logged-in",
+			Says:     "Can a login be renamed while it has a session?",
+			Source:   "data and access §14",
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
@@ -108,8 +130,13 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "act-as-disabled", Says: "Does EXECUTE AS LOGIN work for a login that is disabled?", Source: documented + "*ALTER LOGIN*; data and access §14",
-			Readings: []Choice{{Reading: "yes", Setting: "DisabledNotImpersonated=false"}, {Reading: "no", Setting: "DisabledNotImpersonated=true"}},
+			ID:     "act-as-disabled",
+			Says:   "Does EXECUTE AS LOGIN work for a login that is disabled?",
+			Source: documented + "*ALTER LOGIN*; data and access §14",
+			Readings: []Choice{
+				{Reading: "yes", Setting: "DisabledNotImpersonated=false"},
+				{Reading: "no", Setting: "DisabledNotImpersonated=true"},
+			},
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				b.Do(0, "ALTER LOGIN "+u+" DISABLE")
@@ -120,7 +147,9 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "deny-wins", Says: "DENY to a server role wins over GRANT to its member", Source: documented + "*DENY (Transact-SQL)*",
+			ID:     "deny-wins",
+			Says:   "DENY to a server role wins over GRANT to its member",
+			Source: documented + "*DENY (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				role := b.Unique("role")
@@ -132,7 +161,8 @@ func accounts() []Claim {
 					}
 					return r.Results[0].Rows[0][0]
 				}
-				b.Do(0, "CREATE SERVER ROLE "+role, "ALTER SERVER ROLE "+role+" ADD MEMBER "+u, "GRANT VIEW SERVER STATE TO "+u)
+				b.Do(0, "CREATE SERVER ROLE "+role,
+					"ALTER SERVER ROLE "+role+" ADD MEMBER "+u, "GRANT VIEW SERVER STATE TO "+u)
 				before := may()
 				b.Do(0, "DENY VIEW SERVER STATE TO "+role)
 				after := may()
@@ -141,11 +171,14 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "user-by-sid", Says: "A user whose login has another SID on the server stays out (916) until ALTER USER … WITH LOGIN", Source: "field guide 2 §15.7",
+			ID:     "user-by-sid",
+			Says:   "A user whose login has another SID on the server stays out (916) until ALTER USER … WITH LOGIN",
+			Source: "field guide 2 §15.7",
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				d := b.NewDatabase(0)
-				b.Do(0, "USE "+d+"; CREATE USER "+u+" FOR LOGIN "+u+"; USE master", "DROP LOGIN "+u, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
+				b.Do(0, "USE "+d+"; CREATE USER "+u+" FOR LOGIN "+u+"; USE master",
+					"DROP LOGIN "+u, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				enter := func() Reply { return b.As(0, u, productPassword, "USE "+d) }
 				orphan := enter()
 				b.Do(0, "USE "+d+"; ALTER USER "+u+" WITH LOGIN = "+u+"; USE master")
@@ -154,7 +187,10 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "user-after-failover", Says: "After a failover a user stays out (916) whose login has another SID on the new primary", Source: "field guide 2 §15.1, §15.7", Servers: 3,
+			ID:      "user-after-failover",
+			Says:    "After a failover a user stays out (916) whose login has another SID on the new primary",
+			Source:  "field guide 2 §15.1, §15.7",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				u := b.person(0, "")
@@ -174,7 +210,9 @@ func accounts() []Claim {
 			},
 		},
 		{
-			ID: "owner-needs-no-user", Says: "CREATE USER for the owner of the database is refused with 15063", Source: "data and access §5",
+			ID:     "owner-needs-no-user",
+			Says:   "CREATE USER for the owner of the database is refused with 15063",
+			Source: "data and access §5",
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				d := b.NewDatabase(0)
@@ -196,12 +234,17 @@ func (r restoring) again() string {
 func owners() []Claim {
 	return []Claim{
 		{
-			ID: "trust-stays", Says: "TRUSTWORTHY and DB_CHAINING are off on a restored copy", Source: "field guide 2 §14.5",
+			ID:     "trust-stays",
+			Says:   "TRUSTWORTHY and DB_CHAINING are off on a restored copy",
+			Source: "field guide 2 §14.5",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				b.Do(0, "ALTER DATABASE "+r.from+" SET TRUSTWORTHY ON", "ALTER DATABASE "+r.from+" SET DB_CHAINING ON", r.again(), r.full("RECOVERY"))
+				b.Do(0, "ALTER DATABASE "+r.from+" SET TRUSTWORTHY ON",
+					"ALTER DATABASE "+r.from+" SET DB_CHAINING ON", r.again(), r.full("RECOVERY"))
 				flags := func(d string) string {
-					return b.Get(0, "SELECT CONVERT(varchar(3), is_trustworthy_on) + ' ' + CONVERT(varchar(3), is_db_chaining_on) FROM sys.databases WHERE name = N'"+d+"'")
+					return b.Get(0,
+						"SELECT CONVERT(varchar(3), is_trustworthy_on) + ' ' + CONVERT(varchar(3), "+
+							"is_db_chaining_on) FROM sys.databases WHERE name = N'"+d+"'")
 				}
 				before := flags(r.from)
 				after := flags(r.to)
@@ -209,8 +252,13 @@ func owners() []Claim {
 			},
 		},
 		{
-			ID: "trust-of-member", Says: "Can TRUSTWORTHY be set on a database of a group, on the primary?", Source: "data and access §14",
-			Readings: []Choice{{Reading: "yes", Setting: "MembersKeepTrust=false"}, {Reading: "no", Setting: "MembersKeepTrust=true"}},
+			ID:     "trust-of-member",
+			Says:   "Can TRUSTWORTHY be set on a database of a group, on the primary?",
+			Source: "data and access §14",
+			Readings: []Choice{
+				{Reading: "yes", Setting: "MembersKeepTrust=false"},
+				{Reading: "no", Setting: "MembersKeepTrust=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, Databases: 1})
 				if r := b.Try(0, "ALTER DATABASE "+a.Databases[0]+" SET TRUSTWORTHY ON"); !r.OK() {
@@ -220,22 +268,30 @@ func owners() []Claim {
 			},
 		},
 		{
-			ID: "owner-unknown", Says: "A procedure with EXECUTE AS OWNER fails (33009 or 15517) where master names another owner than the database, and works after ALTER AUTHORIZATION",
+			ID: "owner-unknown",
+			Says: "A procedure with EXECUTE AS OWNER fails (33009 or 15517) where master names another owner than " +
+				"the database, and works after ALTER AUTHORIZATION",
 			Source: "field guide 2 §14.4; dry run F6",
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				r := b.chain(0)
-				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+r.from+" TO "+u, "EXEC "+r.from+".sys.sp_executesql N'CREATE PROCEDURE dbo.p WITH EXECUTE AS OWNER AS SELECT 1'",
+				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+r.from+" TO "+u,
+					"EXEC "+r.from+".sys.sp_executesql N'CREATE PROCEDURE dbo.p WITH EXECUTE AS OWNER AS SELECT 1'",
 					r.again(), r.full("RECOVERY"))
 				call := func() Reply { return b.Try(0, "EXEC "+r.to+".dbo.p") }
 				before := call()
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+r.to+" TO sa")
 				after := call()
-				return either((before.Has(33009) || before.Has(15517)) && after.OK(), "before: %v; after: %v", before, after)
+				return either(
+					(before.Has(33009) || before.Has(15517)) && after.OK(), "before: %v; after: %v", before, after,
+				)
 			},
 		},
 		{
-			ID: "join-closes", Says: "A database that joins under a commit rule of 1 answers 988 to everybody until a secondary has it", Source: "data and access §3; real servers 1.1 no. 2", Servers: 2,
+			ID:      "join-closes",
+			Says:    "A database that joins under a commit rule of 1 answers 988 to everybody until a secondary has it",
+			Source:  "data and access §3; real servers 1.1 no. 2",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Servers[1].Name())[0]) // MANUAL: nothing is copied
@@ -249,17 +305,23 @@ func owners() []Claim {
 			},
 		},
 		{
-			ID: "backup-over-file", Says: "BACKUP onto a file that is no backup is refused (3241 or 3242), with INIT too; FORMAT overwrites it", Source: documented + "*BACKUP (Transact-SQL)*",
+			ID: "backup-over-file",
+			Says: "BACKUP onto a file that is no backup is refused (3241 or 3242), with INIT too; " +
+				"FORMAT overwrites it",
+			Source: documented + "*BACKUP (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				file := b.file(0, b.Unique("foreign")+".cer")
 				b.Do(0, "BACKUP CERTIFICATE "+tsql.Ident(certificateOf(b.Servers[0]))+" TO FILE = N'"+file+"'")
-				take := func(options string) Reply { return b.Try(0, "BACKUP DATABASE "+d+" TO DISK = N'"+file+"'"+options) }
+				take := func(options string) Reply {
+					return b.Try(0, "BACKUP DATABASE "+d+" TO DISK = N'"+file+"'"+options)
+				}
 				plain := take("")
 				begun := take(" WITH INIT")
 				formatted := take(" WITH FORMAT")
 				no := func(r Reply) bool { return r.Has(3241) || r.Has(3242) }
-				return either(no(plain) && no(begun) && formatted.OK(), "plain: %v; INIT: %v; FORMAT: %v", plain, begun, formatted)
+				return either(no(plain) && no(begun) && formatted.OK(), "plain: %v; INIT: %v; FORMAT: %v",
+					plain, begun, formatted)
 			},
 		},
 	}
@@ -269,20 +331,30 @@ func owners() []Claim {
 func jobs() []Claim {
 	add := func(b *Bench, command string) string {
 		j := b.Unique("job")
-		b.Do(0, "EXEC msdb.dbo.sp_add_job @job_name = N'"+j+"'", "EXEC msdb.dbo.sp_add_jobstep @job_name = N'"+j+"', @step_name = N's', @database_name = N'master', @command = N'"+command+"'")
+		b.Do(0, "EXEC msdb.dbo.sp_add_job @job_name = N'"+j+"'",
+			"EXEC msdb.dbo.sp_add_jobstep @job_name = N'"+j+
+				"', @step_name = N's', @database_name = N'master', @command = N'"+command+"'")
 		return j
 	}
 	runs := func(b *Bench, j string) string {
-		return b.Peek(0, "SELECT COUNT(*) FROM msdb.dbo.sysjobhistory h JOIN msdb.dbo.sysjobs j ON j.job_id = h.job_id WHERE h.step_id = 0 AND h.run_status = 1 AND j.name = N'"+j+"'")
+		return b.Peek(0,
+			"SELECT COUNT(*) FROM msdb.dbo.sysjobhistory h JOIN msdb.dbo.sysjobs j ON j.job_id = h.job_id WHERE "+
+				"h.step_id = 0 AND h.run_status = 1 AND j.name = N'"+j+"'")
 	}
 	agent := []string{"MSSQL_AGENT_ENABLED=true"}
 	return []Claim{
 		{
-			ID: "job-needs-server", Says: "A job runs by its schedule, and only after sp_add_jobserver", Source: documented + "*sp_add_jobserver (Transact-SQL)*", Env: agent, Within: 4 * time.Minute,
+			ID:     "job-needs-server",
+			Says:   "A job runs by its schedule, and only after sp_add_jobserver",
+			Source: documented + "*sp_add_jobserver (Transact-SQL)*",
+			Env:    agent,
+			Within: 4 * time.Minute,
 			Try: func(b *Bench) Answer {
 				j := add(b, "SELECT 1")
 				// every 10 seconds, the shortest that the agent takes
-				b.Do(0, "EXEC msdb.dbo.sp_add_jobschedule @job_name = N'"+j+"', @name = N'"+j+"', @freq_type = 4, @freq_interval = 1, @freq_subday_type = 2, @freq_subday_interval = 10")
+				b.Do(0,
+					"EXEC msdb.dbo.sp_add_jobschedule @job_name = N'"+j+"', @name = N'"+j+
+						"', @freq_type = 4, @freq_interval = 1, @freq_subday_type = 2, @freq_subday_interval = 10")
 				early := b.Soon(12*time.Second, func() bool { return runs(b, j) != "0" })
 				b.Do(0, "EXEC msdb.dbo.sp_add_jobserver @job_name = N'"+j+"'")
 				late := b.Soon(time.Minute, func() bool { return runs(b, j) != "0" })
@@ -290,11 +362,17 @@ func jobs() []Claim {
 			},
 		},
 		{
-			ID: "job-disabled", Says: "A job that is disabled does not run by its schedule, and sp_start_job starts it all the same", Source: documented + "*sp_update_job (Transact-SQL)*", Env: agent, Within: 4 * time.Minute,
+			ID:     "job-disabled",
+			Says:   "A job that is disabled does not run by its schedule, and sp_start_job starts it all the same",
+			Source: documented + "*sp_update_job (Transact-SQL)*",
+			Env:    agent,
+			Within: 4 * time.Minute,
 			Try: func(b *Bench) Answer {
 				j := add(b, "SELECT 1")
-				b.Do(0, "EXEC msdb.dbo.sp_update_job @job_name = N'"+j+"', @enabled = 0", "EXEC msdb.dbo.sp_add_jobserver @job_name = N'"+j+"'",
-					"EXEC msdb.dbo.sp_add_jobschedule @job_name = N'"+j+"', @name = N'"+j+"', @freq_type = 4, @freq_interval = 1, @freq_subday_type = 2, @freq_subday_interval = 10")
+				b.Do(0, "EXEC msdb.dbo.sp_update_job @job_name = N'"+j+"', @enabled = 0",
+					"EXEC msdb.dbo.sp_add_jobserver @job_name = N'"+j+"'",
+					"EXEC msdb.dbo.sp_add_jobschedule @job_name = N'"+j+"', @name = N'"+j+
+						"', @freq_type = 4, @freq_interval = 1, @freq_subday_type = 2, @freq_subday_interval = 10")
 				alone := b.Soon(12*time.Second, func() bool { return runs(b, j) != "0" })
 				var started Reply // refused for a moment while the agent starts
 				ran := b.Soon(time.Minute, func() bool {
@@ -307,7 +385,9 @@ func jobs() []Claim {
 			},
 		},
 		{
-			ID: "job-owner", Says: "DROP LOGIN is refused with 15170 for the owner of a job", Source: catalog,
+			ID:     "job-owner",
+			Says:   "DROP LOGIN is refused with 15170 for the owner of a job",
+			Source: catalog,
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				j := add(b, "SELECT 1")
@@ -318,13 +398,16 @@ func jobs() []Claim {
 			},
 		},
 		{
-			ID: "message-unknown", Says: "RAISERROR with a number that the server has no message for fails with 18054", Source: catalog,
+			ID:     "message-unknown",
+			Says:   "RAISERROR with a number that the server has no message for fails with 18054",
+			Source: catalog,
 			Try: func(b *Bench) Answer {
 				unknown := b.Try(0, "RAISERROR (50123, 16, 1)")
 				b.Do(0, "EXEC sp_addmessage 50123, 16, N'known'")
 				known := b.Try(0, "RAISERROR (50123, 16, 1)")
 				b.Do(0, "EXEC sp_dropmessage 50123")
-				return either(unknown.Has(18054) && known.Has(50123), "without: %v; with it: %v", unknown, strings.TrimSpace(known.String()))
+				return either(unknown.Has(18054) && known.Has(50123), "without: %v; with it: %v",
+					unknown, strings.TrimSpace(known.String()))
 			},
 		},
 	}

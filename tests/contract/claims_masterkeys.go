@@ -17,7 +17,9 @@ func (b *Bench) asOwnerOf(i int, database string, batches ...tsql.InDatabase) Re
 
 // keyDate is when the master key of a database on server 0 was last changed, or "none".
 func (b *Bench) keyDate(database string) string {
-	return b.Get(0, "SELECT COALESCE(MAX(CONVERT(nvarchar(30), modify_date, 126)), N'none') FROM "+tsql.Ident(database)+".sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##'")
+	return b.Get(0,
+		"SELECT COALESCE(MAX(CONVERT(nvarchar(30), modify_date, 126)), N'none') FROM "+tsql.Ident(database)+
+			".sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##'")
 }
 
 // masterKeys are claims about the master keys that databases declare.
@@ -25,7 +27,9 @@ func masterKeys() []Claim {
 	create := tsql.CreateDatabaseMasterKey(keyPassword)
 	return []Claim{
 		{
-			ID: "master-key-confined", Says: "A master key can be created after EXECUTE AS USER = 'dbo'. OPEN MASTER KEY accepts its password, and refuses another with 15313",
+			ID: "master-key-confined",
+			Says: "A master key can be created after EXECUTE AS USER = 'dbo'. " +
+				"OPEN MASTER KEY accepts its password, and refuses another with 15313",
 			Source: "Microsoft, CREATE MASTER KEY and OPEN MASTER KEY; " + catalog,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
@@ -36,32 +40,46 @@ func masterKeys() []Claim {
 			},
 		},
 		{
-			ID: "master-key-trigger", Says: "The owner of a database sees a trigger for CREATE_MASTER_KEY in sys.trigger_events, which that statement fires and OPEN MASTER KEY does not",
+			ID: "master-key-trigger",
+			Says: "The owner of a database sees a trigger for CREATE_MASTER_KEY in sys.trigger_events, " +
+				"which that statement fires and OPEN MASTER KEY does not",
 			Source: "Microsoft, DDL events and sys.trigger_events",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
-				made := b.Alone(0, tsql.Open(d), "CREATE TABLE dbo.noted (n int)", "CREATE TRIGGER note ON DATABASE FOR CREATE_MASTER_KEY AS INSERT dbo.noted VALUES (1)")
+				made := b.Alone(0, tsql.Open(d), "CREATE TABLE dbo.noted (n int)",
+					"CREATE TRIGGER note ON DATABASE FOR CREATE_MASTER_KEY AS INSERT dbo.noted VALUES (1)")
 				guarded := b.asOwnerOf(0, d, create)
 				b.Do(0, inDatabase(d, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
 				b.Alone(0, tsql.ProveMasterKeyPassword(d, keyPassword).Text())
 				runs := b.Get(0, "SELECT COUNT(*) FROM "+tsql.Ident(d)+".dbo.noted")
-				return either(made.OK() && guarded.Has(tsql.MsgKeyTrigger) && runs == "1", "%v; guarded: %v; %s runs", made, guarded, runs)
+				return either(made.OK() && guarded.Has(tsql.MsgKeyTrigger) && runs == "1", "%v; guarded: %v; %s runs",
+					made, guarded, runs)
 			},
 		},
 		{
-			ID: "master-key-date", Says: "sys.symmetric_keys of a database lists its master key, whose modify_date changes when it is regenerated",
+			ID: "master-key-date",
+			Says: "sys.symmetric_keys of a database lists its master key, whose modify_date changes when it " +
+				"is regenerated",
 			Source: "Microsoft, CREATE MASTER KEY and sys.symmetric_keys; the effect of REGENERATE is assumed",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				none := b.keyDate(d)
 				b.asOwnerOf(0, d, create)
 				first := b.keyDate(d)
-				b.Do(0, tsql.DatabaseMasterKey(d), "WAITFOR DELAY '00:00:00.020'", inDatabase(d, "ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = 'Another;Passw0rd'"))
-				return either(none == "none" && first != none && b.keyDate(d) != first, "listed: %t; changed: %t", first != none, b.keyDate(d) != first)
+				b.Do(
+					0,
+					tsql.DatabaseMasterKey(d),
+					"WAITFOR DELAY '00:00:00.020'",
+					inDatabase(d, "ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = 'Another;Passw0rd'"),
+				)
+				return either(none == "none" && first != none && b.keyDate(d) != first, "listed: %t; changed: %t",
+					first != none, b.keyDate(d) != first)
 			},
 		},
 		{
-			ID: "master-key-stored-twice", Says: "sp_control_dbmasterkey_password refuses a password that it has stored with 15594, and stores a second one beside it",
+			ID: "master-key-stored-twice",
+			Says: "sp_control_dbmasterkey_password refuses a password that it has stored with 15594, " +
+				"and stores a second one beside it",
 			Source: "Microsoft, sp_control_dbmasterkey_password; " + catalog,
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
@@ -70,17 +88,22 @@ func masterKeys() []Claim {
 				first := b.Alone(0, store)
 				again := b.Alone(0, store)
 				other := b.Alone(0, tsql.StoreMasterKeyPassword(d, "Another;Passw0rd").Text())
-				return either(first.OK() && again.Has(15594) && other.OK(), "first: %v; again: %v; another: %v", first, again, other)
+				return either(first.OK() && again.Has(15594) && other.OK(), "first: %v; again: %v; another: %v",
+					first, again, other)
 			},
 		},
 		{
-			ID: "master-key-column", Says: "A value that a certificate of the database has encrypted is decrypted on a new primary that got the master key's password as a secondary",
-			Source: "Microsoft, sp_control_dbmasterkey_password, ENCRYPTBYCERT and DECRYPTBYCERT", Servers: 2,
+			ID: "master-key-column",
+			Says: "A value that a certificate of the database has encrypted is decrypted on a new primary that got " +
+				"the master key's password as a secondary",
+			Source:  "Microsoft, sp_control_dbmasterkey_password, ENCRYPTBYCERT and DECRYPTBYCERT",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
 				b.asOwnerOf(0, d, create)
-				written := b.Alone(0, tsql.Open(d), "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'", "CREATE TABLE dbo.cards (number varbinary(1000))",
+				written := b.Alone(0, tsql.Open(d), "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'",
+					"CREATE TABLE dbo.cards (number varbinary(1000))",
 					"INSERT dbo.cards VALUES (ENCRYPTBYCERT(CERT_ID('cards'), '4111'))")
 				a.InStep()
 				stored := b.Alone(1, tsql.StoreMasterKeyPassword(d, keyPassword).Text())
@@ -88,8 +111,10 @@ func masterKeys() []Claim {
 				a.Becomes(1, "PRIMARY")
 				a.Writes(1)
 				read := b.Alone(1, tsql.Open(d),
-					"IF NOT EXISTS (SELECT 1 FROM dbo.cards WHERE CONVERT(varchar(20), DECRYPTBYCERT(CERT_ID('cards'), number)) = '4111') THROW 51000, 'not decrypted', 1")
-				return either(written.OK() && stored.OK() && read.OK(), "written: %v; stored: %v; read: %v", written, stored, read)
+					"IF NOT EXISTS (SELECT 1 FROM dbo.cards WHERE CONVERT(varchar(20), "+
+						"DECRYPTBYCERT(CERT_ID('cards'), number)) = '4111') THROW 51000, 'not decrypted', 1")
+				return either(written.OK() && stored.OK() && read.OK(), "written: %v; stored: %v; read: %v",
+					written, stored, read)
 			},
 		},
 	}

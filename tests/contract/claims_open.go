@@ -26,8 +26,14 @@ func commits() []Claim {
 	}
 	return []Claim{
 		{
-			ID: "isolated-primary", Says: "Does a primary that is cut off from both secondaries acknowledge commits?", Source: "safety fact 1", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "AckBeforeDropCommitted=false"}, {Reading: "yes", Setting: "AckBeforeDropCommitted=true"}},
+			ID:      "isolated-primary",
+			Says:    "Does a primary that is cut off from both secondaries acknowledge commits?",
+			Source:  "safety fact 1",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "AckBeforeDropCommitted=false"},
+				{Reading: "yes", Setting: "AckBeforeDropCommitted=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("cut", b.site.Cut(b.ctx, 0, 1))
@@ -36,8 +42,14 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "lonely-primary", Says: "Does one of three replicas whose secondaries are both dead?", Source: "safety fact 7; real servers (e) 10", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "ThreeReplicasCommitAlone=false"}, {Reading: "yes", Setting: "ThreeReplicasCommitAlone=true"}},
+			ID:      "lonely-primary",
+			Says:    "Does one of three replicas whose secondaries are both dead?",
+			Source:  "safety fact 7; real servers (e) 10",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "ThreeReplicasCommitAlone=false"},
+				{Reading: "yes", Setting: "ThreeReplicasCommitAlone=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -46,8 +58,14 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "last-of-two", Says: "Does one of two replicas whose only secondary is dead?", Source: "field guide, open point 34; safety fact 7", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"}, {Reading: "no", Setting: "TwoReplicasNeedMajority=true"}},
+			ID:      "last-of-two",
+			Says:    "Does one of two replicas whose only secondary is dead?",
+			Source:  "field guide, open point 34; safety fact 7",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"},
+				{Reading: "no", Setting: "TwoReplicasNeedMajority=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -55,8 +73,14 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "promoted-alone", Says: "Does a replica acknowledge commits that was promoted while both others are dead?", Source: "safety fact 2", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "PromotionWithoutQuorum=false"}, {Reading: "yes", Setting: "PromotionWithoutQuorum=true"}},
+			ID:      "promoted-alone",
+			Says:    "Does a replica acknowledge commits that was promoted while both others are dead?",
+			Source:  "safety fact 2",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "PromotionWithoutQuorum=false"},
+				{Reading: "yes", Setting: "PromotionWithoutQuorum=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -68,17 +92,27 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "frozen-last", Says: "Does one of two replicas acknowledge commits whose only secondary is frozen?", Source: "real servers (e) 10", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"}, {Reading: "no", Setting: "TwoReplicasNeedMajority=true"}},
+			ID:      "frozen-last",
+			Says:    "Does one of two replicas acknowledge commits whose only secondary is frozen?",
+			Source:  "real servers (e) 10",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"},
+				{Reading: "no", Setting: "TwoReplicasNeedMajority=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
 				answer := acked(b, a, 0)
-				return reads(answer, "a change of the configuration is pending: %t", a.Own(0, "current_configuration_commit_start_time_utc") != "NULL")
+				return reads(answer, "a change of the configuration is pending: %t",
+					a.Own(0, "current_configuration_commit_start_time_utc") != "NULL")
 			},
 		},
 		{
-			ID: "stopped-secondary", Says: "A synchronous secondary that is shut down holds up commits for its session time-out", Source: "real servers 1.1 no. 4", Servers: 3,
+			ID:      "stopped-secondary",
+			Says:    "A synchronous secondary that is shut down holds up commits for its session time-out",
+			Source:  "real servers 1.1 no. 4",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				stopped := make(chan error, 1)
@@ -97,7 +131,11 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "waiting-commit", Says: "A commit that waits for a secondary which the commit rule needs fails when that one is lost, and its row is there later", Source: "real servers (a) 8", Servers: 3,
+			ID: "waiting-commit",
+			Says: "A commit that waits for a secondary which the commit rule needs fails when that one is lost, " +
+				"and its row is there later",
+			Source:  "real servers (a) 8",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				for _, i := range []int{1, 2} {
@@ -116,14 +154,21 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "raise-rule", Says: "Does a raised commit rule apply to a commit that waits already?", Source: "safety fact 6", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "RaiseSparesWaiting=false"}, {Reading: "no", Setting: "RaiseSparesWaiting=true"}},
+			ID:      "raise-rule",
+			Says:    "Does a raised commit rule apply to a commit that waits already?",
+			Source:  "safety fact 6",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "RaiseSparesWaiting=false"},
+				{Reading: "no", Setting: "RaiseSparesWaiting=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
 				commit := b.background(0, commitTime, a.insert())
 				b.Until("the commit waits", func() bool {
-					return b.Peek(0, "SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
+					return b.Peek(0,
+						"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
 				})
 				b.Do(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 2))
 				if r := <-commit; !r.OK() {
@@ -133,8 +178,14 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "lower-rule", Says: "Can the commit rule of two replicas be lowered while the only secondary is dead?", Source: "safety fact 7", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "ConfigurationJudgedByOldQuorum=false"}, {Reading: "no", Setting: "ConfigurationJudgedByOldQuorum=true"}},
+			ID:      "lower-rule",
+			Says:    "Can the commit rule of two replicas be lowered while the only secondary is dead?",
+			Source:  "safety fact 7",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "ConfigurationJudgedByOldQuorum=false"},
+				{Reading: "no", Setting: "ConfigurationJudgedByOldQuorum=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1, K: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -147,8 +198,15 @@ func commits() []Claim {
 			},
 		},
 		{
-			ID: "frozen-past-lease", Says: "Does a primary that was frozen until its write lease was over acknowledge what its secondaries had answered meanwhile?", Source: "safety fact 3", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "LeaseByTimer=false"}, {Reading: "yes", Setting: "LeaseByTimer=true"}},
+			ID: "frozen-past-lease",
+			Says: "Does a primary that was frozen until its write lease was over acknowledge what its secondaries " +
+				"had answered meanwhile?",
+			Source:  "safety fact 3",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "LeaseByTimer=false"},
+				{Reading: "yes", Setting: "LeaseByTimer=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				for _, i := range []int{1, 2} {
@@ -157,7 +215,8 @@ func commits() []Claim {
 				over := time.Now().Add(buildLease)
 				commit := b.background(0, commitTime, a.insert())
 				b.Until("the commit waits", func() bool {
-					return b.Peek(0, "SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
+					return b.Peek(0,
+						"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
 				})
 				b.Must("freeze", b.Servers[0].Freeze(b.ctx))
 				for _, i := range []int{1, 2} {
@@ -178,8 +237,14 @@ func commits() []Claim {
 func roles() []Claim {
 	return []Claim{
 		{
-			ID: "role-after-join", Says: "What is a replica right after JOIN?", Source: "field guide, open point 33", Servers: 2,
-			Readings: []Choice{{Reading: "SECONDARY", Setting: "JoinRole=secondary"}, {Reading: "RESOLVING", Setting: "JoinRole=resolving"}},
+			ID:      "role-after-join",
+			Says:    "What is a replica right after JOIN?",
+			Source:  "field guide, open point 33",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "SECONDARY", Setting: "JoinRole=secondary"},
+				{Reading: "RESOLVING", Setting: "JoinRole=resolving"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
@@ -189,8 +254,14 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "secondary-of-the-dead", Says: "What is a secondary whose primary has died?", Source: "field guide, open point 9", Servers: 3,
-			Readings: []Choice{{Reading: "SECONDARY", Setting: "SecondaryResolvesOnPrimaryLoss=false"}, {Reading: "RESOLVING", Setting: "SecondaryResolvesOnPrimaryLoss=true"}},
+			ID:      "secondary-of-the-dead",
+			Says:    "What is a secondary whose primary has died?",
+			Source:  "field guide, open point 9",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "SECONDARY", Setting: "SecondaryResolvesOnPrimaryLoss=false"},
+				{Reading: "RESOLVING", Setting: "SecondaryResolvesOnPrimaryLoss=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -199,8 +270,14 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "bystander", Says: "Does a secondary follow a new primary by itself?", Source: "real servers (a) 5 and (e) 5", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "BystandersStay=false"}, {Reading: "not before SET (ROLE = SECONDARY)", Setting: "BystandersStay=true"}},
+			ID:      "bystander",
+			Says:    "Does a secondary follow a new primary by itself?",
+			Source:  "real servers (a) 5 and (e) 5",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "BystandersStay=false"},
+				{Reading: "not before SET (ROLE = SECONDARY)", Setting: "BystandersStay=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				if b.Soon(10*time.Second, func() bool {
@@ -214,8 +291,15 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "promotion-time", Says: "How long after FAILOVER does a database take writes, if its old primary was OFFLINE?", Source: "real servers (e) 5", Servers: 3,
-			Readings: []Choice{{Reading: "under 5 s", Setting: ""}, {Reading: "up to 15 s", Setting: ""}, {Reading: "longer", Setting: ""}},
+			ID:      "promotion-time",
+			Says:    "How long after FAILOVER does a database take writes, if its old primary was OFFLINE?",
+			Source:  "real servers (e) 5",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "under 5 s", Setting: ""},
+				{Reading: "up to 15 s", Setting: ""},
+				{Reading: "longer", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Offline(0); !r.OK() {
@@ -237,8 +321,15 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "re-seat-after-crash", Says: "Is SET (ROLE = SECONDARY) refused with 41104 on a primary that comes back from a crash?", Source: "field guide, row 11 and open point 21; real servers (a) 4 and (e) 8", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "Latch41104=0s"}, {Reading: "yes, until it was repeated", Setting: "Latch41104=20s"}, {Reading: "yes, until both endpoints were restarted", Setting: ""}},
+			ID:      "re-seat-after-crash",
+			Says:    "Is SET (ROLE = SECONDARY) refused with 41104 on a primary that comes back from a crash?",
+			Source:  "field guide, row 11 and open point 21; real servers (a) 4 and (e) 8",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "Latch41104=0s"},
+				{Reading: "yes, until it was repeated", Setting: "Latch41104=20s"},
+				{Reading: "yes, until both endpoints were restarted", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				b.Must("start", b.Servers[0].Start(b.ctx))
@@ -271,9 +362,16 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "canceled-failover", Says: "Does a FAILOVER that waits for copies to recover go on when its client gives up?", Source: "dry run Q7", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "CancelSparesFailover=false"}, {Reading: "yes", Setting: "CancelSparesFailover=true"}, {Reading: "it does not wait", Setting: ""}},
-			Env:      []string{"MSSQLSIM_TIMINGS=CopyRecovery=5s"},
+			ID:      "canceled-failover",
+			Says:    "Does a FAILOVER that waits for copies to recover go on when its client gives up?",
+			Source:  "dry run Q7",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "CancelSparesFailover=false"},
+				{Reading: "yes", Setting: "CancelSparesFailover=true"},
+				{Reading: "it does not wait", Setting: ""},
+			},
+			Env: []string{"MSSQLSIM_TIMINGS=CopyRecovery=5s"},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Offline(1); !r.OK() {
@@ -294,8 +392,14 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "sequence", Says: "How does a promotion change the sequence number of the configuration?", Source: "field guide, open point 8; safety fact 9; real servers (e) 6", Servers: 3,
-			Readings: []Choice{{Reading: "its high word rises", Setting: "FlatSequence=false"}, {Reading: "it rises like with any other change", Setting: "FlatSequence=true"}},
+			ID:      "sequence",
+			Says:    "How does a promotion change the sequence number of the configuration?",
+			Source:  "field guide, open point 8; safety fact 9; real servers (e) 6",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "its high word rises", Setting: "FlatSequence=false"},
+				{Reading: "it rises like with any other change", Setting: "FlatSequence=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				before := a.Sequence(0)
@@ -315,11 +419,21 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "fresh-lease", Says: "Does the write lease of a new group run from the start?", Source: "field guide, open point 6",
-			Readings: []Choice{{Reading: "yes", Setting: "LeaseUnlimitedUntilRenewed=false"}, {Reading: "no, from the first renewal", Setting: "LeaseUnlimitedUntilRenewed=true"}},
+			ID:     "fresh-lease",
+			Says:   "Does the write lease of a new group run from the start?",
+			Source: "field guide, open point 6",
+			Readings: []Choice{
+				{Reading: "yes", Setting: "LeaseUnlimitedUntilRenewed=false"},
+				{Reading: "no, from the first renewal", Setting: "LeaseUnlimitedUntilRenewed=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := &AG{b: b, Name: b.Unique("ag"), n: 1}
-				b.Do(0, tsql.CreateGroup(tsql.Group{Name: a.Name, External: true, Lease: 3 * time.Second, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+				b.Do(0, tsql.CreateGroup(tsql.Group{
+					Name:     a.Name,
+					External: true,
+					Lease:    3 * time.Second,
+					First:    b.Replica(0, ag.ModeSynchronous),
+				}, time.Time{}))
 				if b.Soon(6*time.Second, func() bool { return a.Lease(0) == 0 }) {
 					return reads("yes", "nothing remains after its time")
 				}
@@ -327,58 +441,84 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "lease-zero", Says: "A write lease of 0 s is refused (47118)", Source: "field guide, open point 3",
+			ID:     "lease-zero",
+			Says:   "A write lease of 0 s is refused (47118)",
+			Source: "field guide, open point 3",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, Lease: time.Minute})
 				return refused(b.Try(0, "ALTER AVAILABILITY GROUP "+a.Name+" SET (WRITE_LEASE_VALIDITY = 0)"), 47118)
 			},
 		},
 		{
-			ID: "async-failover", Says: "FAILOVER on an asynchronous replica is refused with 41142", Source: "field guide, open point 12", Servers: 2,
+			ID:      "async-failover",
+			Says:    "FAILOVER on an asynchronous replica is refused with 41142",
+			Source:  "field guide, open point 12",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1, Mode: func(int) ag.Mode { return ag.ModeAsynchronous }})
 				return refused(a.Failover(1, false), 41142)
 			},
 		},
 		{
-			ID: "none-failover", Says: "With CLUSTER_TYPE = NONE FAILOVER is refused with 47122", Source: "real servers (b)", Servers: 2,
+			ID:      "none-failover",
+			Says:    "With CLUSTER_TYPE = NONE FAILOVER is refused with 47122",
+			Source:  "real servers (b)",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				return refused(b.Make(Group{Replicas: 2, Databases: 1, None: true}).Failover(1, false), 47122)
 			},
 		},
 		{
-			ID: "offline-alone", Says: "OFFLINE needs neither key nor partner: a primary that has lost all others takes it", Source: "field guide, open points 7 and 16", Servers: 3,
+			ID:      "offline-alone",
+			Says:    "OFFLINE needs neither key nor partner: a primary that has lost all others takes it",
+			Source:  "field guide, open points 7 and 16",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				b.Must("kill", b.Servers[2].Kill(b.ctx))
 				r := a.Offline(0)
-				return either(r.OK() && b.Soon(10*time.Second, func() bool { return a.Role(0) == "RESOLVING" }), "%v", r)
+				return either(
+					r.OK() && b.Soon(10*time.Second, func() bool { return a.Role(0) == "RESOLVING" }), "%v", r,
+				)
 			},
 		},
 		{
-			ID: "drop-on-secondary", Says: "DROP AVAILABILITY GROUP on a secondary leaves the primary as it was, which still lists that replica", Source: "field guide, open point 17", Servers: 3,
+			ID: "drop-on-secondary",
+			Says: "DROP AVAILABILITY GROUP on a secondary leaves the primary as it was, " +
+				"which still lists that replica",
+			Source:  "field guide, open point 17",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.DropGroup(a.Name))
 				w := a.Insert(0)
-				return either(w.OK() && a.Role(0) == "PRIMARY" && a.Seen(0, 2, "connected_state") != none, "writes: %v", w)
+				return either(
+					w.OK() && a.Role(0) == "PRIMARY" && a.Seen(0, 2, "connected_state") != none, "writes: %v", w,
+				)
 			},
 		},
 		{
-			ID: "drop-then-join", Says: "Does DROP AVAILABILITY GROUP on a secondary take effect at once?", Source: "real servers (a) 7; dry run F5", Servers: 3,
+			ID:       "drop-then-join",
+			Says:     "Does DROP AVAILABILITY GROUP on a secondary take effect at once?",
+			Source:   "real servers (a) 7; dry run F5",
+			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: "DropTakes=0s"}, {Reading: "later", Setting: "DropTakes=3s"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.Leave(tsql.Guard{Group: a.Name}))
 				if left := b.Get(2, tsql.Left(a.Name)); left != "0" {
-					return reads("later", "JOIN meanwhile: %v", b.Try(2, withoutGuard(tsql.Join(a.Name, true), "ALTER AVAILABILITY")))
+					return reads("later", "JOIN meanwhile: %v",
+						b.Try(2, withoutGuard(tsql.Join(a.Name, true), "ALTER AVAILABILITY")))
 				}
 				return reads("yes", "")
 			},
 		},
 		{
-			ID: "lapsed-changes", Says: "After a write lease has run out, changes of the group are refused with 19407", Source: "real servers (d)", Servers: 3,
+			ID:      "lapsed-changes",
+			Says:    "After a write lease has run out, changes of the group are refused with 19407",
+			Source:  "real servers (d)",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
@@ -386,8 +526,14 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "lapsed-role", Says: "Does the role of a primary whose write lease has run out change later?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "LapseResolves=false"}, {Reading: "yes", Setting: "LapseResolves=true"}},
+			ID:      "lapsed-role",
+			Says:    "Does the role of a primary whose write lease has run out change later?",
+			Source:  "real servers (e) 1",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "LapseResolves=false"},
+				{Reading: "yes", Setting: "LapseResolves=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
@@ -398,7 +544,10 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "lapse-delay", Says: "How long does a primary go on writing when nothing remains of its lease?", Source: "real servers (e) 1", Servers: 3,
+			ID:       "lapse-delay",
+			Says:     "How long does a primary go on writing when nothing remains of its lease?",
+			Source:   "real servers (e) 1",
+			Servers:  3,
 			Readings: []Choice{{Reading: "under 3 s", Setting: ""}, {Reading: "longer", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
@@ -412,18 +561,25 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "endpoint-certificate", Says: "Does another certificate of an endpoint cut the connections that exist?", Source: "field guide 2, open point 44", Servers: 2,
+			ID:       "endpoint-certificate",
+			Says:     "Does another certificate of an endpoint cut the connections that exist?",
+			Source:   "field guide 2, open point 44",
+			Servers:  2,
 			Readings: []Choice{{Reading: "yes, they are recreated", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				other := b.Unique("other")
 				now := time.Now()
-				r := b.As(1, productLogin, productPassword, tsql.CreateCertificate(other, other, now.AddDate(0, 0, -2), now.AddDate(1, 0, 0)), tsql.ExportCertificate(other))
+				r := b.As(1, productLogin, productPassword,
+					tsql.CreateCertificate(other, other, now.AddDate(0, 0, -2), now.AddDate(1, 0, 0)),
+					tsql.ExportCertificate(other))
 				if !r.OK() {
 					b.Stop("make a certificate: %v", r)
 				}
 				public := r.Results[len(r.Results)-1].Row(0).Bytes(tsql.ExportedColumn)
-				if r := b.As(0, productLogin, productPassword, tsql.TrustCertificate(other, public, "mirroring")); !r.OK() {
+				if r := b.As(
+					0, productLogin, productPassword, tsql.TrustCertificate(other, public, "mirroring"),
+				); !r.OK() {
 					b.Stop("trust it: %v", r)
 				}
 				links := func() int {
@@ -444,26 +600,39 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "witness-of-none", Says: "May a group with CLUSTER_TYPE = NONE have a configuration-only replica?", Source: "field guide, open point 19; field guide 2 §13.2", Servers: 2,
+			ID:       "witness-of-none",
+			Says:     "May a group with CLUSTER_TYPE = NONE have a configuration-only replica?",
+			Source:   "field guide, open point 19; field guide 2 §13.2",
+			Servers:  2,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, None: true})
-				if r := b.Try(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, false, b.Replica(1, ag.ModeConfigurationOnly))); !r.OK() {
+				if r := b.Try(0, tsql.AddReplica(
+					tsql.Guard{Group: a.Name}, false, b.Replica(1, ag.ModeConfigurationOnly),
+				)); !r.OK() {
 					return reads("no", "%v", r)
 				}
 				return reads("yes", "")
 			},
 		},
 		{
-			ID: "routing-url", Says: "READ_WRITE_ROUTING_URL that is no URL is refused with 47120", Source: "field guide, open point 19; field guide 2 §13.2",
+			ID:          "routing-url",
+			Says:        "READ_WRITE_ROUTING_URL that is no URL is refused with 47120",
+			Source:      "field guide, open point 19; field guide 2 §13.2",
 			Unsimulated: "any text is taken",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
-				return refused(b.Try(0, fmt.Sprintf("ALTER AVAILABILITY GROUP %s MODIFY REPLICA ON N'%s' WITH (PRIMARY_ROLE (READ_WRITE_ROUTING_URL = N'none'))", a.Name, b.Servers[0].Name())), 47120)
+				return refused(
+					b.Try(0, fmt.Sprintf("ALTER AVAILABILITY GROUP %s MODIFY REPLICA ON N'%s' WITH (PRIMARY_ROLE "+
+						"(READ_WRITE_ROUTING_URL = N'none'))", a.Name, b.Servers[0].Name())),
+					47120,
+				)
 			},
 		},
 		{
-			ID: "unknown-group", Says: "Which error does ALTER of an unknown group give?", Source: "field guide, open point 18",
+			ID:       "unknown-group",
+			Says:     "Which error does ALTER of an unknown group give?",
+			Source:   "field guide, open point 18",
 			Readings: []Choice{{Reading: "15151", Setting: ""}, {Reading: "41100 to 41199", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, failover("nosuch"))
@@ -477,18 +646,33 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "create-in-block", Says: "CREATE AVAILABILITY GROUP works inside BEGIN … END", Source: "field guide, open point 29",
+			ID:     "create-in-block",
+			Says:   "CREATE AVAILABILITY GROUP works inside BEGIN … END",
+			Source: "field guide, open point 29",
 			Try: func(b *Bench) Answer {
-				create := withoutGuard(tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}), "CREATE AVAILABILITY")
+				create := withoutGuard(
+					tsql.CreateGroup(tsql.Group{
+						Name:     b.Unique("ag"),
+						External: true,
+						First:    b.Replica(0, ag.ModeSynchronous),
+					}, time.Time{}),
+					"CREATE AVAILABILITY",
+				)
 				r := b.Try(0, "IF 1 = 1\nBEGIN\n"+create+"\nEND")
 				return either(r.OK(), "%v", r)
 			},
 		},
 		{
-			ID: "long-name", Says: "The name of a group may have 64 characters, and not 65 (19544)", Source: "real servers (a) 10 and (e) 13",
+			ID:     "long-name",
+			Says:   "The name of a group may have 64 characters, and not 65 (19544)",
+			Source: "real servers (a) 10 and (e) 13",
 			Try: func(b *Bench) Answer {
 				create := func(n int) Reply {
-					return b.Try(0, tsql.CreateGroup(tsql.Group{Name: strings.Repeat("a", n), External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+					return b.Try(0, tsql.CreateGroup(tsql.Group{
+						Name:     strings.Repeat("a", n),
+						External: true,
+						First:    b.Replica(0, ag.ModeSynchronous),
+					}, time.Time{}))
 				}
 				long := create(65)
 				short := create(64)
@@ -496,7 +680,11 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "expired-certificate", Says: "A link outlives the certificate that it was made with; after a restart of the endpoint the peer is refused", Source: "field guide, row 24 and open point 32; field guide 2, row 68", Servers: 2,
+			ID: "expired-certificate",
+			Says: "A link outlives the certificate that it was made with; after a restart of the endpoint the " +
+				"peer is refused",
+			Source:  "field guide, row 24 and open point 32; field guide 2, row 68",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				return b.outdated(func(l outdatedLink) Answer {
 					stays := !b.Soon(2*time.Second, func() bool { return !l.connected() })
@@ -509,7 +697,11 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "expired-handshake", Says: "Does a link come back after a cut when the certificate has expired, and no endpoint was restarted?", Source: "field guide 2, open point 45", Servers: 2,
+			ID: "expired-handshake",
+			Says: "Does a link come back after a cut when the certificate has expired, " +
+				"and no endpoint was restarted?",
+			Source:   "field guide 2, open point 45",
+			Servers:  2,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				return b.outdated(func(l outdatedLink) Answer {
@@ -524,9 +716,15 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "returning-link", Says: "Is a replica that was away for a while linked again soon after its return?", Source: "real servers 1.1 no. 7", Servers: 3,
-			Env:      []string{"MSSQLSIM_TIMINGS=Redial=30s"},
-			Readings: []Choice{{Reading: "yes", Setting: "PrimariesDial=false"}, {Reading: "no, the primary pauses before it dials again", Setting: "PrimariesDial=true"}},
+			ID:      "returning-link",
+			Says:    "Is a replica that was away for a while linked again soon after its return?",
+			Source:  "real servers 1.1 no. 7",
+			Servers: 3,
+			Env:     []string{"MSSQLSIM_TIMINGS=Redial=30s"},
+			Readings: []Choice{
+				{Reading: "yes", Setting: "PrimariesDial=false"},
+				{Reading: "no, the primary pauses before it dials again", Setting: "PrimariesDial=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -546,8 +744,14 @@ func roles() []Claim {
 			},
 		},
 		{
-			ID: "peer-rights", Says: "Whose right to connect does an endpoint look at when a peer comes?", Source: "dry run Q3", Servers: 3,
-			Readings: []Choice{{Reading: "that of the owner of its certificate", Setting: "PeerIsItsLogin=false"}, {Reading: "that of the login made from it", Setting: "PeerIsItsLogin=true"}},
+			ID:      "peer-rights",
+			Says:    "Whose right to connect does an endpoint look at when a peer comes?",
+			Source:  "dry run Q3",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "that of the owner of its certificate", Setting: "PeerIsItsLogin=false"},
+				{Reading: "that of the login made from it", Setting: "PeerIsItsLogin=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				peers := []int{1, 2}
@@ -557,7 +761,8 @@ func roles() []Claim {
 					}
 				}()
 				for _, i := range peers {
-					b.Do(0, fmt.Sprintf("DENY CONNECT ON ENDPOINT::mirroring TO %s", tsql.Ident(certificateOf(b.Servers[i]))))
+					b.Do(0, fmt.Sprintf("DENY CONNECT ON ENDPOINT::mirroring TO %s",
+						tsql.Ident(certificateOf(b.Servers[i]))))
 				}
 				b.Do(0, tsql.StopEndpoint("mirroring"))
 				b.Until("the links are down", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
@@ -586,7 +791,8 @@ func (b *Bench) outdated(look func(outdatedLink) Answer) Answer {
 	end := b.Get(1, "SELECT CONVERT(varchar(30), DATEADD(second, 12, GETUTCDATE()), 120)")
 	over := func() bool { return b.Get(1, "SELECT CONVERT(varchar(30), GETUTCDATE(), 120)") > end }
 	r := b.As(1, productLogin, productPassword,
-		"CREATE CERTIFICATE "+l.certificate+" WITH SUBJECT = 'short', EXPIRY_DATE = '"+end+"'", tsql.ExportCertificate(l.certificate))
+		"CREATE CERTIFICATE "+l.certificate+" WITH SUBJECT = 'short', EXPIRY_DATE = '"+end+"'",
+		tsql.ExportCertificate(l.certificate))
 	if !r.OK() {
 		b.Stop("make a certificate that ends soon: %v", r)
 	}

@@ -10,10 +10,13 @@ import (
 
 // option reads the stored value of an option and the one in use, as "1 0".
 func (b *Bench) option(name string) string {
-	return b.Get(0, "SELECT CONCAT(CONVERT(bigint, value), N' ', CONVERT(bigint, value_in_use)) FROM sys.configurations WHERE name = "+tsql.Literal(name))
+	return b.Get(0,
+		"SELECT CONCAT(CONVERT(bigint, value), N' ', CONVERT(bigint, "+
+			"value_in_use)) FROM sys.configurations WHERE name = "+tsql.Literal(name))
 }
 
-// withAdvanced shows the advanced options of server 0 until the returned function sets them and these options to 0 again.
+// withAdvanced shows the advanced options of server 0 until the returned function sets them and these
+// options to 0 again.
 func (b *Bench) withAdvanced(options ...string) (undo func()) {
 	const show = "show advanced options"
 	b.Do(0, tsql.Configure(show, 1), tsql.Reconfigure())
@@ -30,7 +33,10 @@ func options() []Claim {
 	const dop, interval, fill = "max degree of parallelism", "recovery interval (min)", "fill factor (%)"
 	return []Claim{
 		{
-			ID: "options-advanced", Says: "sys.configurations lists an advanced option that sp_configure does not know without show advanced options (15123)", Source: "field guide 2, 15",
+			ID: "options-advanced",
+			Says: "sys.configurations lists an advanced option that sp_configure does not know without show " +
+				"advanced options (15123)",
+			Source: "field guide 2, 15",
 			Try: func(b *Bench) Answer {
 				listed := b.option(dop)
 				r := b.Try(0, tsql.Configure(dop, 1))
@@ -38,7 +44,10 @@ func options() []Claim {
 			},
 		},
 		{
-			ID: "options-range", Says: "sp_configure refuses a value out of range (15129), but takes 0 for max worker threads, whose minimum is 128", Source: "documentation of sp_configure and of the option",
+			ID: "options-range",
+			Says: "sp_configure refuses a value out of range (15129), but takes 0 for max worker threads, " +
+				"whose minimum is 128",
+			Source: "documentation of sp_configure and of the option",
 			Try: func(b *Bench) Answer {
 				defer b.withAdvanced()()
 				low := b.Try(0, tsql.Configure("max worker threads", 5))
@@ -47,10 +56,19 @@ func options() []Claim {
 			},
 		},
 		{
-			ID: "options-all-or-none", Says: "RECONFIGURE installs every pending value or none: a recovery interval above 60 is refused (5807), stays stored, and holds back the others", Source: "documentation of RECONFIGURE",
+			ID: "options-all-or-none",
+			Says: "RECONFIGURE installs every pending value or none: a recovery interval above 60 is refused " +
+				"(5807), stays stored, and holds back the others",
+			Source: "documentation of RECONFIGURE",
 			Try: func(b *Bench) Answer {
 				defer b.withAdvanced(dop, interval)()
-				b.Do(0, tsql.Configure(dop, 0), tsql.Reconfigure(), tsql.Configure(dop, 1), tsql.Configure(interval, 61))
+				b.Do(
+					0,
+					tsql.Configure(dop, 0),
+					tsql.Reconfigure(),
+					tsql.Configure(dop, 1),
+					tsql.Configure(interval, 61),
+				)
 				r := b.Try(0, tsql.Reconfigure())
 				held := b.option(dop) + ", " + b.option(interval)
 				b.Do(0, tsql.Configure(interval, 0), tsql.Reconfigure())
@@ -59,7 +77,9 @@ func options() []Claim {
 			},
 		},
 		{
-			ID: "options-restart", Says: "A value of an option that is not dynamic, such as fill factor, is in use only after a restart", Source: "documentation of the server configuration options",
+			ID:     "options-restart",
+			Says:   "A value of an option that is not dynamic, such as fill factor, is in use only after a restart",
+			Source: "documentation of the server configuration options",
 			Try: func(b *Bench) Answer {
 				undo := b.withAdvanced(fill)
 				b.Do(0, tsql.Configure(fill, 80), tsql.Reconfigure())
@@ -72,7 +92,9 @@ func options() []Claim {
 			},
 		},
 		{
-			ID: "options-linux", Says: "sp_configure refuses an option that Linux does not support, such as xp_cmdshell (15392)", Source: "Microsoft's list of messages; reports of users",
+			ID:     "options-linux",
+			Says:   "sp_configure refuses an option that Linux does not support, such as xp_cmdshell (15392)",
+			Source: "Microsoft's list of messages; reports of users",
 			Try: func(b *Bench) Answer {
 				defer b.withAdvanced("xp_cmdshell")()
 				r := b.Try(0, tsql.Configure("xp_cmdshell", 1))

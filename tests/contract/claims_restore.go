@@ -14,15 +14,25 @@ import (
 func restores() []Claim {
 	return []Claim{
 		{
-			ID: "nul-is-a-base", Says: "A full backup to NUL becomes the base of later differentials: they do not fit the full backup before it (3136)", Source: "real servers 1.1 no. 1",
+			ID: "nul-is-a-base",
+			Says: "A full backup to NUL becomes the base of later differentials: " +
+				"they do not fit the full backup before it (3136)",
+			Source: "real servers 1.1 no. 1",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, tsql.BackupToNull(r.from), tsql.BackupDifferential(r.from, r.base+".dif"), r.full("NORECOVERY"))
-				return refused(b.Try(0, fmt.Sprintf("RESTORE DATABASE %s FROM DISK = N'%s.dif' WITH NORECOVERY", r.to, r.base)), 3136)
+				return refused(
+					b.Try(0, fmt.Sprintf("RESTORE DATABASE %s FROM DISK = N'%s.dif' WITH NORECOVERY", r.to, r.base)),
+					3136,
+				)
 			},
 		},
 		{
-			ID: "s3-without-credential", Says: "A backup to object storage without a credential is refused with 3201 and operating system error 50", Source: "field guide 2, row 41", From: 16,
+			ID: "s3-without-credential",
+			Says: "A backup to object storage without a credential is refused with 3201 and operating " +
+				"system error 50",
+			Source: "field guide 2, row 41",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				// Nothing is dialed: there is no credential to do it with.
 				said, r := b.Says(0, "BACKUP DATABASE "+b.NewDatabase(0)+" TO URL = N's3://127.0.0.1:9/none/none.bak'")
@@ -31,16 +41,21 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "backup-progress", Says: "BACKUP WITH STATS tells its progress in messages 3211, and its end in 3014", Source: "field guide 2, row 42",
+			ID:     "backup-progress",
+			Says:   "BACKUP WITH STATS tells its progress in messages 3211, and its end in 3014",
+			Source: "field guide 2, row 42",
 			Try: func(b *Bench) Answer {
 				said, r := b.Says(0, "BACKUP DATABASE "+b.NewDatabase(0)+" TO DISK = N'NUL' WITH STATS = 10")
 				_, progress := said.find(3211)
 				_, end := said.find(3014)
-				return either(r.OK() && progress > 1 && end == 1, "%v; progress: %t; end: %t", r, progress > 1, end == 1)
+				return either(r.OK() && progress > 1 && end == 1, "%v; progress: %t; end: %t",
+					r, progress > 1, end == 1)
 			},
 		},
 		{
-			ID: "stop-too-early", Says: "STOPAT before the end of the full backup is refused with 4338", Source: "field guide 2, row 47",
+			ID:     "stop-too-early",
+			Says:   "STOPAT before the end of the full backup is refused with 4338",
+			Source: "field guide 2, row 47",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				early := b.Get(0, "SELECT CONVERT(varchar(23), DATEADD(hour, -1, GETDATE()), 126)")
@@ -48,8 +63,14 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "stop-at-zone", Says: "In whose local time is STOPAT meant, if the time zone has changed since the backup?", Source: "field guide 2, open point 40", Own: true,
-			Readings: []Choice{{Reading: "that of the server that wrote the log", Setting: "StopAtInOwnZone=false"}, {Reading: "that of the server that restores", Setting: "StopAtInOwnZone=true"}},
+			ID:     "stop-at-zone",
+			Says:   "In whose local time is STOPAT meant, if the time zone has changed since the backup?",
+			Source: "field guide 2, open point 40",
+			Own:    true,
+			Readings: []Choice{
+				{Reading: "that of the server that wrote the log", Setting: "StopAtInOwnZone=false"},
+				{Reading: "that of the server that restores", Setting: "StopAtInOwnZone=true"},
+			},
 			Try: func(b *Bench) Answer {
 				b.Replace(0, false, "TZ=Asia/Tokyo")
 				r := b.chain(0)
@@ -62,7 +83,12 @@ func restores() []Claim {
 				b.Until("time has passed", func() bool { return b.Get(0, clock) > at })
 				b.Do(0, insert, tsql.BackupLog(r.from, r.base+"-0.trn"))
 				b.Replace(0, false, "TZ=UTC") // at is nine hours ahead there
-				b.Do(0, r.full("NORECOVERY"), r.log(0, "NORECOVERY, STOPAT = '"+at+"'"), "RESTORE DATABASE "+r.to+" WITH RECOVERY")
+				b.Do(
+					0,
+					r.full("NORECOVERY"),
+					r.log(0, "NORECOVERY, STOPAT = '"+at+"'"),
+					"RESTORE DATABASE "+r.to+" WITH RECOVERY",
+				)
 				switch rows := b.Get(0, "SELECT COUNT(*) FROM "+r.to+".dbo.t"); rows {
 				case "2":
 					return reads("that of the server that restores", "")
@@ -74,16 +100,35 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "restore-broker", Says: "Is Service Broker on in a restored database whose source is gone?", Source: "facts 9.6",
-			Readings: []Choice{{Reading: "no", Setting: "RestoreKeepsBroker=false"}, {Reading: "yes", Setting: "RestoreKeepsBroker=true"}},
+			ID:     "restore-broker",
+			Says:   "Is Service Broker on in a restored database whose source is gone?",
+			Source: "facts 9.6",
+			Readings: []Choice{
+				{Reading: "no", Setting: "RestoreKeepsBroker=false"},
+				{Reading: "yes", Setting: "RestoreKeepsBroker=true"},
+			},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				b.Do(0, tsql.EnableBroker(r.from), tsql.BackupLog(r.from, r.base+"-0.trn"), "DROP DATABASE "+r.from, r.full("NORECOVERY"), r.log(0, "RECOVERY"))
-				return reads(b.Get(0, "SELECT CASE WHEN is_broker_enabled = 1 THEN 'yes' ELSE 'no' END FROM sys.databases WHERE name = "+tsql.Literal(r.to)), "")
+				b.Do(
+					0,
+					tsql.EnableBroker(r.from),
+					tsql.BackupLog(r.from, r.base+"-0.trn"),
+					"DROP DATABASE "+r.from,
+					r.full("NORECOVERY"),
+					r.log(0, "RECOVERY"),
+				)
+				return reads(
+					b.Get(0,
+						"SELECT CASE WHEN is_broker_enabled = 1 THEN 'yes' ELSE 'no' END FROM "+
+							"sys.databases WHERE name = "+tsql.Literal(r.to)),
+					"",
+				)
 			},
 		},
 		{
-			ID: "broker-once", Says: "A restored database can turn Service Broker on only while its source has it off (9772)", Source: "facts 9.6",
+			ID:     "broker-once",
+			Says:   "A restored database can turn Service Broker on only while its source has it off (9772)",
+			Source: "facts 9.6",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, tsql.EnableBroker(r.from), r.full("RECOVERY"))
@@ -93,7 +138,10 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "other-branch", Says: "After a forced failover a log backup of the old branch is refused with 4330", Source: "field guide 2, row 48", Servers: 2,
+			ID:      "other-branch",
+			Says:    "After a forced failover a log backup of the old branch is refused with 4330",
+			Source:  "field guide 2, row 48",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -118,7 +166,13 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "newer-backup", Says: "A backup of the next major version is refused with 3169", Source: "field guide 2, row 51", Servers: 2, To: 16, Own: true, Within: upgradeTime,
+			ID:      "newer-backup",
+			Says:    "A backup of the next major version is refused with 3169",
+			Source:  "field guide 2, row 51",
+			Servers: 2,
+			To:      16,
+			Own:     true,
+			Within:  upgradeTime,
 			Try: func(b *Bench) Answer {
 				b.Replace(1, true)
 				d := b.NewDatabase(1)
@@ -129,8 +183,15 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "base-of-2025", Says: "From 2025 on, on which full backup does a differential rest when a secondary took the last one?", Source: "field guide 2, open point 42", Servers: 2, From: 17,
-			Readings: []Choice{{Reading: "on that one", Setting: ""}, {Reading: "on the last one of the same server", Setting: ""}},
+			ID:      "base-of-2025",
+			Says:    "From 2025 on, on which full backup does a differential rest when a secondary took the last one?",
+			Source:  "field guide 2, open point 42",
+			Servers: 2,
+			From:    17,
+			Readings: []Choice{
+				{Reading: "on that one", Setting: ""},
+				{Reading: "on the last one of the same server", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -141,10 +202,14 @@ func restores() []Claim {
 				if r := b.Try(1, "BACKUP DATABASE "+d+" TO DISK = N'NUL'"); !r.OK() {
 					b.Stop("a full backup on the secondary: %v", r)
 				}
-				b.Soon(patience/4, func() bool { return base() != own }) // the primary can hear of it after the client does, or never
+				// the primary can hear of it after the client does, or never
+				b.Soon(patience/4, func() bool { return base() != own })
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH DIFFERENTIAL")
 				newest := func(i int, column, kind string) string {
-					return b.Get(i, "SELECT TOP 1 CONVERT(varchar(36), "+column+") FROM msdb.dbo.backupset WHERE database_name = N'"+d+"' AND type = '"+kind+"' ORDER BY backup_set_id DESC")
+					return b.Get(i,
+						"SELECT TOP 1 CONVERT(varchar(36), "+column+
+							") FROM msdb.dbo.backupset WHERE database_name = N'"+
+							d+"' AND type = '"+kind+"' ORDER BY backup_set_id DESC")
 				}
 				switch newest(0, "differential_base_guid", "I") {
 				case newest(1, "backup_set_uuid", "D"):
@@ -156,7 +221,10 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "tail-of-member", Says: "Does BACKUP LOG WITH NORECOVERY work on a member of a group?", Source: "field guide 2, open point 51", Servers: 2,
+			ID:       "tail-of-member",
+			Says:     "Does BACKUP LOG WITH NORECOVERY work on a member of a group?",
+			Source:   "field guide 2, open point 51",
+			Servers:  2,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				d := b.Make(Group{Replicas: 2, Databases: 1}).Databases[0]
@@ -171,7 +239,9 @@ func restores() []Claim {
 			},
 		},
 		{
-			ID: "path-case", Says: "Does case count in the paths of RESTORE WITH MOVE?", Source: "field guide 2, open point 50",
+			ID:       "path-case",
+			Says:     "Does case count in the paths of RESTORE WITH MOVE?",
+			Source:   "field guide 2, open point 50",
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)

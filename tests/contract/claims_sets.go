@@ -11,17 +11,24 @@ import (
 
 // newest reads a column of the last row of backupset for a database.
 func (b *Bench) newest(i int, database, column string) string {
-	return b.Get(i, "SELECT TOP 1 ISNULL(CONVERT(varchar(40), "+column+"), 'NULL') FROM msdb.dbo.backupset WHERE database_name = N'"+database+"' ORDER BY backup_set_id DESC")
+	return b.Get(i,
+		"SELECT TOP 1 ISNULL(CONVERT(varchar(40), "+column+
+			"), 'NULL') FROM msdb.dbo.backupset WHERE database_name = N'"+
+			database+"' ORDER BY backup_set_id DESC")
 }
 
 // dataFile reads a column of the data file's row in sys.master_files.
 func (b *Bench) dataFile(i int, database, column string) string {
-	return b.Get(i, "SELECT ISNULL(CONVERT(varchar(40), "+column+"), 'NULL') FROM sys.master_files WHERE file_id = 1 AND database_id = DB_ID(N'"+database+"')")
+	return b.Get(i,
+		"SELECT ISNULL(CONVERT(varchar(40), "+column+
+			"), 'NULL') FROM sys.master_files WHERE file_id = 1 AND database_id = DB_ID(N'"+database+"')")
 }
 
 // recoveryStatus reads a column of sys.database_recovery_status.
 func (b *Bench) recoveryStatus(i int, database, column string) string {
-	return b.Get(i, "SELECT ISNULL(CONVERT(varchar(40), "+column+"), 'NULL') FROM sys.database_recovery_status WHERE database_id = DB_ID(N'"+database+"')")
+	return b.Get(i,
+		"SELECT ISNULL(CONVERT(varchar(40), "+column+
+			"), 'NULL') FROM sys.database_recovery_status WHERE database_id = DB_ID(N'"+database+"')")
 }
 
 // moment is a local time of server 0 after all that was committed there, and before all that will be.
@@ -38,35 +45,51 @@ func (b *Bench) moment() string {
 func sets() []Claim {
 	return []Claim{
 		{
-			ID: "logs-touch", Says: "Each log backup begins at the last LSN of the one before, also without a change, and `last_log_backup_lsn` is that LSN", Source: documented + "*backupset*",
+			ID: "logs-touch",
+			Says: "Each log backup begins at the last LSN of the one before, also without a change, " +
+				"and `last_log_backup_lsn` is that LSN",
+			Source: documented + "*backupset*",
 			Try: func(b *Bench) Answer {
 				r := b.chain(1)
 				last := b.newest(0, r.from, "last_lsn")
 				b.Do(0, tsql.BackupLog(r.from, r.base+"-1.trn"))
-				touch, shown := b.newest(0, r.from, "first_lsn") == last, b.recoveryStatus(0, r.from, "last_log_backup_lsn") == b.newest(0, r.from, "last_lsn")
+				touch, shown := b.newest(0, r.from, "first_lsn") == last, b.recoveryStatus(0, r.from,
+					"last_log_backup_lsn") == b.newest(0, r.from, "last_lsn")
 				return either(touch && shown, "they touch: %t; the view agrees: %t", touch, shown)
 			},
 		},
 		{
-			ID: "base-guid", Says: "`differential_base_guid` of the data file and of a differential is the last full backup that was not COPY_ONLY", Source: "field guide 2 §18.2",
+			ID: "base-guid",
+			Says: "`differential_base_guid` of the data file and of a differential is the last full backup that " +
+				"was not COPY_ONLY",
+			Source: "field guide 2 §18.2",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				full := b.newest(0, r.from, "backup_set_uuid")
-				b.Do(0, "BACKUP DATABASE "+r.from+" TO DISK = N'NUL' WITH COPY_ONLY", tsql.BackupDifferential(r.from, r.base+".dif"))
-				file, set := b.dataFile(0, r.from, "differential_base_guid") == full, b.newest(0, r.from, "differential_base_guid") == full
+				b.Do(0, "BACKUP DATABASE "+r.from+" TO DISK = N'NUL' WITH COPY_ONLY",
+					tsql.BackupDifferential(r.from, r.base+".dif"))
+				file, set := b.dataFile(0, r.from, "differential_base_guid") == full,
+					b.newest(0, r.from, "differential_base_guid") == full
 				return either(file && set, "file: %t; differential: %t", file, set)
 			},
 		},
 		{
-			ID: "whole-seconds", Says: "Start and finish of a backup have whole seconds in msdb", Source: "general knowledge",
+			ID:     "whole-seconds",
+			Says:   "Start and finish of a backup have whole seconds in msdb",
+			Source: "general knowledge",
 			Try: func(b *Bench) Answer {
 				r := b.chain(2)
-				n := b.Number(0, "SELECT SUM(DATEPART(millisecond, backup_start_date) + DATEPART(millisecond, backup_finish_date)) FROM msdb.dbo.backupset WHERE database_name = N'"+r.from+"'")
+				n := b.Number(0,
+					"SELECT SUM(DATEPART(millisecond, backup_start_date) + DATEPART(millisecond, "+
+						"backup_finish_date)) FROM msdb.dbo.backupset WHERE database_name = N'"+r.from+"'")
 				return either(n == 0, "fractions: %t", n != 0)
 			},
 		},
 		{
-			ID: "log-end-is-text", Says: "`log_end_lsn` of `sys.dm_db_log_stats` is text of three hexadecimal parts, and moves with a commit", Source: documented + "*sys.dm_db_log_stats*",
+			ID: "log-end-is-text",
+			Says: "`log_end_lsn` of `sys.dm_db_log_stats` is text of three hexadecimal parts, " +
+				"and moves with a commit",
+			Source: documented + "*sys.dm_db_log_stats*",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				end := "SELECT log_end_lsn FROM sys.dm_db_log_stats(DB_ID(N'" + d + "'))"
@@ -77,10 +100,13 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "cut-short", Says: "A backup file that lacks its end is not restored (3203)", Source: "general knowledge",
+			ID:     "cut-short",
+			Says:   "A backup file that lacks its end is not restored (3203)",
+			Source: "general knowledge",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)"+strings.Repeat(", (1)", 99), "BACKUP DATABASE "+r.from+" TO DISK = N'"+r.base+".bak' WITH FORMAT, CHECKSUM")
+				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)"+strings.Repeat(", (1)", 99),
+					"BACKUP DATABASE "+r.from+" TO DISK = N'"+r.base+".bak' WITH FORMAT, CHECKSUM")
 				name := "data/" + r.from + ".bak"
 				content, err := b.Servers[0].Read(b.ctx, name)
 				b.Must("read the backup", err)
@@ -91,7 +117,11 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "redo-start", Says: "While a database is RESTORING, `redo_start_lsn` is the last LSN of the log that was restored last, also after a restart", Source: documented + "*sys.master_files*", Own: true,
+			ID: "redo-start",
+			Says: "While a database is RESTORING, `redo_start_lsn` is the last LSN of the log that was restored " +
+				"last, also after a restart",
+			Source: documented + "*sys.master_files*",
+			Own:    true,
 			Try: func(b *Bench) Answer {
 				r := b.chain(1)
 				b.Do(0, r.full("NORECOVERY"), r.log(0, "NORECOVERY"))
@@ -102,7 +132,10 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "restored-identity", Says: "A database that is restored under another name keeps its family GUID, and gets a database GUID and a recovery fork of its own", Source: documented + "*backupset*",
+			ID: "restored-identity",
+			Says: "A database that is restored under another name keeps its family GUID, and gets a database GUID " +
+				"and a recovery fork of its own",
+			Source: documented + "*backupset*",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, r.full("RECOVERY"))
@@ -112,11 +145,15 @@ func sets() []Claim {
 				family := same("family_guid")
 				database := same("database_guid")
 				fork := same("recovery_fork_guid")
-				return either(family && !database && !fork, "same family: %t, database: %t, fork: %t", family, database, fork)
+				return either(family && !database && !fork, "same family: %t, database: %t, fork: %t",
+					family, database, fork)
 			},
 		},
 		{
-			ID: "stop-at-again", Says: "A log that was restored up to STOPAT can be restored again to a later time, and not to an earlier one (4335)", Source: "another simulator's probes of 2025",
+			ID: "stop-at-again",
+			Says: "A log that was restored up to STOPAT can be restored again to a later time, " +
+				"and not to an earlier one (4335)",
+			Source: "another simulator's probes of 2025",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				var at [3]string
@@ -124,7 +161,8 @@ func sets() []Claim {
 					b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)")
 					at[i] = "NORECOVERY, STOPAT = '" + b.moment() + "'"
 				}
-				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)", tsql.BackupLog(r.from, r.base+"-0.trn"), r.full("NORECOVERY"), r.log(0, at[1]), r.log(0, at[2]))
+				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)",
+					tsql.BackupLog(r.from, r.base+"-0.trn"), r.full("NORECOVERY"), r.log(0, at[1]), r.log(0, at[2]))
 				back := b.Try(0, r.log(0, at[0]))
 				b.Do(0, "RESTORE DATABASE "+r.to+" WITH RECOVERY")
 				rows := b.Number(0, "SELECT COUNT(*) FROM "+r.to+".dbo.t")
@@ -132,7 +170,10 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "stop-after-log", Says: "STOPAT after the end of a log is answered with 4322, and the database stays RESTORING in spite of RECOVERY", Source: "field guide 2 §18.1",
+			ID: "stop-after-log",
+			Says: "STOPAT after the end of a log is answered with 4322, and the database stays RESTORING in " +
+				"spite of RECOVERY",
+			Source: "field guide 2 §18.1",
 			Try: func(b *Bench) Answer {
 				r := b.chain(1)
 				b.Do(0, r.full("NORECOVERY"))
@@ -143,10 +184,13 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "last-good-check", Says: "`LastGoodCheckDbTime` is recent only after DBCC CHECKDB has passed, also with PHYSICAL_ONLY", Source: documented + "*DATABASEPROPERTYEX*",
+			ID:     "last-good-check",
+			Says:   "`LastGoodCheckDbTime` is recent only after DBCC CHECKDB has passed, also with PHYSICAL_ONLY",
+			Source: documented + "*DATABASEPROPERTYEX*",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				recent := "SELECT CASE WHEN DATEDIFF(day, CONVERT(datetime, DATABASEPROPERTYEX(N'" + r.from + "', 'LastGoodCheckDbTime')), GETDATE()) < 2 THEN 'yes' ELSE 'no' END"
+				recent := "SELECT CASE WHEN DATEDIFF(day, CONVERT(datetime, DATABASEPROPERTYEX(N'" + r.from +
+					"', 'LastGoodCheckDbTime')), GETDATE()) < 2 THEN 'yes' ELSE 'no' END"
 				before := b.Get(0, recent)
 				b.Do(0, tsql.CheckDatabase(r.from, true), tsql.CheckProgress(), tsql.LastChecks())
 				after := b.Get(0, recent)
@@ -154,18 +198,30 @@ func sets() []Claim {
 			},
 		},
 		{
-			ID: "properties-travel", Says: "An extended property of a database comes back with its log, and CHECKDB of the copy is silent", Source: "field guide 2 §18.6",
+			ID:     "properties-travel",
+			Says:   "An extended property of a database comes back with its log, and CHECKDB of the copy is silent",
+			Source: "field guide 2 §18.6",
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
-				b.Do(0, "EXEC "+r.from+".sys.sp_addextendedproperty @name = N'marker', @value = N'7'", tsql.BackupLog(r.from, r.base+"-0.trn"), r.full("NORECOVERY"), r.log(0, "RECOVERY"))
-				value := b.Get(0, "SELECT CONVERT(nvarchar(10), value) FROM "+r.to+".sys.extended_properties WHERE class = 0 AND name = N'marker'")
+				b.Do(0, "EXEC "+r.from+".sys.sp_addextendedproperty @name = N'marker', @value = N'7'",
+					tsql.BackupLog(r.from, r.base+"-0.trn"), r.full("NORECOVERY"), r.log(0, "RECOVERY"))
+				value := b.Get(0,
+					"SELECT CONVERT(nvarchar(10), value) FROM "+r.to+
+						".sys.extended_properties WHERE class = 0 AND name = N'marker'")
 				said, check := b.Says(0, fmt.Sprintf("DBCC CHECKDB (N'%s') WITH NO_INFOMSGS, ALL_ERRORMSGS", r.to))
-				return either(value == "7" && check.OK() && len(said) == 0, "value %s; CHECKDB: %v with %d messages", value, check, len(said))
+				return either(value == "7" && check.OK() && len(said) == 0, "value %s; CHECKDB: %v with %d messages",
+					value, check, len(said))
 			},
 		},
 		{
-			ID: "restore-adds-set", Says: "Does RESTORE add the set to `backupset` of a server that did not write it?", Source: "field guide 2 §17.5", Servers: 2,
-			Readings: []Choice{{Reading: "no", Setting: "RestoreAddsBackupSet=false"}, {Reading: "yes", Setting: "RestoreAddsBackupSet=true"}},
+			ID:      "restore-adds-set",
+			Says:    "Does RESTORE add the set to `backupset` of a server that did not write it?",
+			Source:  "field guide 2 §17.5",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "no", Setting: "RestoreAddsBackupSet=false"},
+				{Reading: "yes", Setting: "RestoreAddsBackupSet=true"},
+			},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Carry(0, 1, r.from+".bak")

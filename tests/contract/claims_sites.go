@@ -17,16 +17,24 @@ const lacksDistributed = "distributed groups"
 func contained() []Claim {
 	return []Claim{
 		{
-			ID: "contained-inside", Says: "Who logs in with the database GROUP_master is inside: its name is master there, and its number 1", Source: "field guide 2, row 59; field guide, open point 25", From: 16,
+			ID:     "contained-inside",
+			Says:   "Who logs in with the database GROUP_master is inside: its name is master there, and its number 1",
+			Source: "field guide 2, row 59; field guide, open point 25",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				seen, r := b.Enter(0, a.inside(), "sa", saPassword,
-					"SELECT CONCAT(DB_NAME(), N' ', DB_ID(), N' ', (SELECT physical_database_name FROM sys.databases WHERE database_id = DB_ID()))")
+					"SELECT CONCAT(DB_NAME(), N' ', DB_ID(), N' ', (SELECT physical_database_name FROM sys.databases "+
+						"WHERE database_id = DB_ID()))")
 				return either(seen == "master 1 "+a.inside(), "%v; %s", r, strings.ReplaceAll(seen, a.Name, "GROUP"))
 			},
 		},
 		{
-			ID: "contained-login", Says: "A login that is made inside is valid inside on the secondary, and unknown outside", Source: "field guide 2, row 60", Servers: 2, From: 16,
+			ID:      "contained-login",
+			Says:    "A login that is made inside is valid inside on the secondary, and unknown outside",
+			Source:  "field guide 2, row 60",
+			Servers: 2,
+			From:    16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(2)
 				u := b.Unique("person")
@@ -41,12 +49,16 @@ func contained() []Claim {
 			},
 		},
 		{
-			ID: "contained-shuts-out", Says: "A database that joins a contained group is closed to the logins of the instance", Source: "field guide 2, row 61", From: 16,
+			ID:     "contained-shuts-out",
+			Says:   "A database that joins a contained group is closed to the logins of the instance",
+			Source: "field guide 2, row 61",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				u := b.Unique("person")
 				d := b.NewDatabase(0)
-				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;")
+				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'",
+					tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;")
 				_, before := b.Enter(0, d, u, productPassword, "SELECT 1")
 				b.Do(0, tsql.AddDatabase(a.Name, d))
 				_, after := b.Enter(0, d, u, productPassword, "SELECT 1")
@@ -54,7 +66,11 @@ func contained() []Claim {
 			},
 		},
 		{
-			ID: "contained-again", Says: "A contained group cannot be made again over what DROP has left of it (47142), unless with REUSE_SYSTEM_DATABASES", Source: "field guide 2, row 62", From: 16,
+			ID: "contained-again",
+			Says: "A contained group cannot be made again over what DROP has left of it (47142), " +
+				"unless with REUSE_SYSTEM_DATABASES",
+			Source: "field guide 2, row 62",
+			From:   16,
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				b.Do(0, tsql.DropGroup(a.Name))
@@ -64,8 +80,12 @@ func contained() []Claim {
 			},
 		},
 		{
-			ID: "contained-job", Says: "Who is no administrator cannot start a contained job on a secondary (47149)", Source: "field guide 2, row 63", Servers: 2, From: 16,
-			Env: []string{"MSSQL_AGENT_ENABLED=true"},
+			ID:      "contained-job",
+			Says:    "Who is no administrator cannot start a contained job on a secondary (47149)",
+			Source:  "field guide 2, row 63",
+			Servers: 2,
+			From:    16,
+			Env:     []string{"MSSQL_AGENT_ENABLED=true"},
 			Try: func(b *Bench) Answer {
 				a := b.contained(2)
 				u := b.Unique("person")
@@ -83,11 +103,21 @@ func contained() []Claim {
 			},
 		},
 		{
-			ID: "contained-neighbor", Says: "May an ordinary group be made on a server that has a contained one?", Source: "field guide 2, open point 39", From: 16,
-			Readings: []Choice{{Reading: "yes", Setting: "ContainedAlone=false"}, {Reading: "no", Setting: "ContainedAlone=true"}},
+			ID:     "contained-neighbor",
+			Says:   "May an ordinary group be made on a server that has a contained one?",
+			Source: "field guide 2, open point 39",
+			From:   16,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "ContainedAlone=false"},
+				{Reading: "no", Setting: "ContainedAlone=true"},
+			},
 			Try: func(b *Bench) Answer {
 				b.contained(1)
-				r := b.Try(0, tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
+				r := b.Try(0, tsql.CreateGroup(tsql.Group{
+					Name:     b.Unique("ag"),
+					External: true,
+					First:    b.Replica(0, ag.ModeSynchronous),
+				}, time.Time{}))
 				if r.OK() {
 					return reads("yes", "")
 				}
@@ -116,7 +146,9 @@ func (b *Bench) contained(replicas int) *AG {
 // create is the product's statement with more options.
 func (a *AG) create(options string) string {
 	group := tsql.Group{Name: a.Name, External: true, First: a.b.Replica(0, ag.ModeSynchronous)}
-	return strings.Replace(withoutGuard(tsql.CreateGroup(group, time.Time{}), "CREATE AVAILABILITY"), "WITH (", "WITH ("+options+", ", 1)
+	return strings.Replace(
+		withoutGuard(tsql.CreateGroup(group, time.Time{}), "CREATE AVAILABILITY"), "WITH (", "WITH ("+options+", ", 1,
+	)
 }
 
 // inside is the database with which logins get into a contained group.
@@ -133,7 +165,11 @@ func (a *AG) inner(i int, batch string) {
 func distributed() []Claim {
 	return []Claim{
 		{
-			ID: "distributed-address", Says: "Does a distributed group work over groups that have no listener, by the address of each primary's endpoint?", Source: "field guide 2, open point 48", Servers: 2,
+			ID: "distributed-address",
+			Says: "Does a distributed group work over groups that have no listener, " +
+				"by the address of each primary's endpoint?",
+			Source:      "field guide 2, open point 48",
+			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Readings:    []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -144,7 +180,10 @@ func distributed() []Claim {
 			},
 		},
 		{
-			ID: "distributed-failover", Says: "FAILOVER of a distributed group is refused: FORCE_FAILOVER_ALLOW_DATA_LOSS is its only verb", Source: "field guide 2, row 65 and open point 35", Servers: 2,
+			ID:          "distributed-failover",
+			Says:        "FAILOVER of a distributed group is refused: FORCE_FAILOVER_ALLOW_DATA_LOSS is its only verb",
+			Source:      "field guide 2, row 65 and open point 35",
+			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
@@ -153,7 +192,11 @@ func distributed() []Claim {
 			},
 		},
 		{
-			ID: "distributed-swap", Says: "SET (ROLE = SECONDARY), then FORCE on the other side: the sides change places, neither takes writes between, and no data is lost", Source: "field guide 2, row 64", Servers: 2,
+			ID: "distributed-swap",
+			Says: "SET (ROLE = SECONDARY), then FORCE on the other side: the sides change places, " +
+				"neither takes writes between, and no data is lost",
+			Source:      "field guide 2, row 64",
+			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
@@ -175,7 +218,10 @@ func distributed() []Claim {
 			},
 		},
 		{
-			ID: "distributed-key", Says: "Does FORCE of a distributed group over groups of type EXTERNAL need the session key?", Source: "field guide 2, open point 47", Servers: 2,
+			ID:          "distributed-key",
+			Says:        "Does FORCE of a distributed group over groups of type EXTERNAL need the session key?",
+			Source:      "field guide 2, open point 47",
+			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Readings:    []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -192,7 +238,10 @@ func distributed() []Claim {
 			},
 		},
 		{
-			ID: "distributed-lag", Says: "Only the global primary shows how far the other side is behind", Source: "field guide 2, row 66", Servers: 2,
+			ID:          "distributed-lag",
+			Says:        "Only the global primary shows how far the other side is behind",
+			Source:      "field guide 2, row 66",
+			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
@@ -202,7 +251,11 @@ func distributed() []Claim {
 			},
 		},
 		{
-			ID: "distributed-local-failover", Says: "After a failover inside the first group the link comes back, once LISTENER_URL leads to the new primary", Source: "field guide 2, row 67", Servers: 3,
+			ID: "distributed-local-failover",
+			Says: "After a failover inside the first group the link comes back, once LISTENER_URL leads to " +
+				"the new primary",
+			Source:      "field guide 2, row 67",
+			Servers:     3,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
 				s := b.spanning(2)
@@ -216,7 +269,10 @@ func distributed() []Claim {
 				s.a.Seat(0)
 				s.near = 1
 				for _, i := range []int{s.near, s.far} {
-					b.Do(i, fmt.Sprintf("ALTER AVAILABILITY GROUP %s MODIFY AVAILABILITY GROUP ON N'%s' WITH (LISTENER_URL = N'%s')", s.name, s.a.Name, b.Servers[s.near].URL()))
+					b.Do(i, fmt.Sprintf(
+						"ALTER AVAILABILITY GROUP %s MODIFY AVAILABILITY GROUP ON N'%s' WITH (LISTENER_URL = N'%s')",
+						s.name, s.a.Name, b.Servers[s.near].URL(),
+					))
 				}
 				s.a.Writes(s.near)
 				return either(s.linked(), "SYNCHRONIZED again")
@@ -238,15 +294,21 @@ func (b *Bench) span(replicas int) *span {
 	// Its name comes first in the order of names: it has to be dropped before its members.
 	s := &span{name: b.Unique("across"), other: b.Unique("ag"), far: replicas, size: replicas + 1}
 	s.a = b.Make(Group{Replicas: replicas, Databases: 1})
-	b.Do(s.far, tsql.CreateGroup(tsql.Group{Name: s.other, External: true, First: b.Replica(s.far, ag.ModeSynchronous)}, time.Time{}))
+	b.Do(s.far, tsql.CreateGroup(tsql.Group{
+		Name:     s.other,
+		External: true,
+		First:    b.Replica(s.far, ag.ModeSynchronous),
+	}, time.Time{}))
 	member := func(group string, i int) string {
-		return fmt.Sprintf("N'%s' WITH (LISTENER_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = MANUAL, SEEDING_MODE = AUTOMATIC)", group, b.Servers[i].URL())
+		return fmt.Sprintf("N'%s' WITH (LISTENER_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, "+
+			"FAILOVER_MODE = MANUAL, SEEDING_MODE = AUTOMATIC)", group, b.Servers[i].URL())
 	}
 	members := " AVAILABILITY GROUP ON " + member(s.a.Name, 0) + ", " + member(s.other, s.far)
 	if r := b.Try(0, "CREATE AVAILABILITY GROUP "+s.name+" WITH (DISTRIBUTED)"+members); !r.OK() {
 		b.Stop("make a distributed group: %v", r)
 	}
-	if r := b.Try(s.far, "ALTER AVAILABILITY GROUP "+s.name+" JOIN"+members, tsql.GrantCreateAnyDatabase(s.other)); !r.OK() {
+	if r := b.Try(s.far, "ALTER AVAILABILITY GROUP "+s.name+" JOIN"+members,
+		tsql.GrantCreateAnyDatabase(s.other)); !r.OK() {
 		b.Stop("join it: %v", r)
 	}
 	return s
@@ -263,7 +325,8 @@ func (b *Bench) spanning(replicas int) *span {
 
 // behind counts the databases of the second group as the link's views show them.
 func (s *span) behind(where string) string {
-	return "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states s JOIN sys.availability_replicas r ON r.replica_id = s.replica_id" +
+	return "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states s JOIN sys.availability_replicas r ON " +
+		"r.replica_id = s.replica_id" +
 		" WHERE r.replica_server_name = N'" + s.other + "' AND " + where
 }
 

@@ -8,8 +8,11 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 func suspensions() []Claim {
 	return []Claim{
 		{
-			ID: "suspended-restart", Says: "A suspended copy stays suspended when its server restarts, and shows suspend_reason 5 instead of the earlier reason",
-			Source: "Microsoft, sys.dm_hadr_database_replica_states", Servers: 2,
+			ID: "suspended-restart",
+			Says: "A suspended copy stays suspended when its server restarts, and shows suspend_reason 5 instead " +
+				"of the earlier reason",
+			Source:  "Microsoft, sys.dm_hadr_database_replica_states",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				suspended := func() bool { return a.Copy(1, 1, "is_suspended") == "1" }

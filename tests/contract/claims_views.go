@@ -14,7 +14,9 @@ import (
 func views() []Claim {
 	return []Claim{
 		{
-			ID: "cluster-type", Says: "cluster_type is 2 and cluster_type_desc reads external, in lower case", Source: "columns (a) 1",
+			ID:     "cluster-type",
+			Says:   "cluster_type is 2 and cluster_type_desc reads external, in lower case",
+			Source: "columns (a) 1",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				where := " FROM sys.availability_groups WHERE name = " + tsql.Literal(a.Name)
@@ -24,15 +26,22 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "replica-numbers", Says: "The numbers behind the words: failover mode EXTERNAL 2, seeding AUTOMATIC 0, mode SYNCHRONOUS_COMMIT 1, readers ALL 2", Source: "field guide, open point 11; columns (a) 10",
+			ID: "replica-numbers",
+			Says: "The numbers behind the words: failover mode EXTERNAL 2, seeding AUTOMATIC 0, " +
+				"mode SYNCHRONOUS_COMMIT 1, readers ALL 2",
+			Source: "field guide, open point 11; columns (a) 10",
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 1})
-				got := b.Get(0, "SELECT CONCAT(failover_mode, N' ', seeding_mode, N' ', availability_mode, N' ', secondary_role_allow_connections) FROM sys.availability_replicas")
+				got := b.Get(0,
+					"SELECT CONCAT(failover_mode, N' ', seeding_mode, N' ', availability_mode, N' ', "+
+						"secondary_role_allow_connections) FROM sys.availability_replicas")
 				return either(got == "2 0 1 2", "%s", got)
 			},
 		},
 		{
-			ID: "words", Says: "Other descriptions than that of the cluster type are in capitals, such as ALL and STARTED", Source: "columns (a) 10 and (d)",
+			ID:     "words",
+			Says:   "Other descriptions than that of the cluster type are in capitals, such as ALL and STARTED",
+			Source: "columns (a) 10 and (d)",
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 1})
 				readers := b.Get(0, "SELECT secondary_role_allow_connections_desc FROM sys.availability_replicas")
@@ -41,8 +50,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "rows-on-secondary", Says: "Does a secondary show the roles of other replicas?", Source: "field guide, open point 10", Servers: 3,
-			Readings: []Choice{{Reading: "no", Setting: "AllReplicaRowsOnSecondary=false"}, {Reading: "yes", Setting: "AllReplicaRowsOnSecondary=true"}},
+			ID:      "rows-on-secondary",
+			Says:    "Does a secondary show the roles of other replicas?",
+			Source:  "field guide, open point 10",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "no", Setting: "AllReplicaRowsOnSecondary=false"},
+				{Reading: "yes", Setting: "AllReplicaRowsOnSecondary=true"},
+			},
 			Try: func(b *Bench) Answer {
 				if v := b.Make(Group{Databases: 1}).Seen(1, 0, "role_desc"); v != "NULL" && v != none {
 					return reads("yes", "%s", v)
@@ -51,12 +66,21 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "own-connection", Says: "What is connected_state in a replica's own row?", Source: "columns (c) 10", Servers: 2,
-			Readings: []Choice{{Reading: "1", Setting: "OwnConnectionUnknown=false"}, {Reading: "NULL", Setting: "OwnConnectionUnknown=true"}},
-			Try:      func(b *Bench) Answer { return reads(b.Make(Group{Replicas: 2}).Own(0, "connected_state"), "") },
+			ID:      "own-connection",
+			Says:    "What is connected_state in a replica's own row?",
+			Source:  "columns (c) 10",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "1", Setting: "OwnConnectionUnknown=false"},
+				{Reading: "NULL", Setting: "OwnConnectionUnknown=true"},
+			},
+			Try: func(b *Bench) Answer { return reads(b.Make(Group{Replicas: 2}).Own(0, "connected_state"), "") },
 		},
 		{
-			ID: "unknown-primary", Says: "A secondary whose primary has died names none: primary_replica is NULL or empty", Source: "columns (b) and (c) 12", Servers: 3,
+			ID:      "unknown-primary",
+			Says:    "A secondary whose primary has died names none: primary_replica is NULL or empty",
+			Source:  "columns (b) and (c) 12",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -69,8 +93,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "resolving-databases", Says: "How do databases of a replica read that has no role after a restart?", Source: "field guide, open point 20", Servers: 3,
-			Readings: []Choice{{Reading: "RECOVERY_PENDING", Setting: "ResolvingDatabasesRestoring=false"}, {Reading: "RESTORING", Setting: "ResolvingDatabasesRestoring=true"}},
+			ID:      "resolving-databases",
+			Says:    "How do databases of a replica read that has no role after a restart?",
+			Source:  "field guide, open point 20",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "RECOVERY_PENDING", Setting: "ResolvingDatabasesRestoring=false"},
+				{Reading: "RESTORING", Setting: "ResolvingDatabasesRestoring=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(0)
@@ -79,9 +109,15 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "fresh-primary", Says: "Do databases of a new primary read RECOVERY_PENDING for a moment?", Source: "columns (a) 8", Servers: 3,
-			Env:      []string{"MSSQLSIM_TIMINGS=Recovery=2s"},
-			Readings: []Choice{{Reading: "no", Setting: "FreshPrimaryPending=false"}, {Reading: "yes", Setting: "FreshPrimaryPending=true"}},
+			ID:      "fresh-primary",
+			Says:    "Do databases of a new primary read RECOVERY_PENDING for a moment?",
+			Source:  "columns (a) 8",
+			Servers: 3,
+			Env:     []string{"MSSQLSIM_TIMINGS=Recovery=2s"},
+			Readings: []Choice{
+				{Reading: "no", Setting: "FreshPrimaryPending=false"},
+				{Reading: "yes", Setting: "FreshPrimaryPending=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				pending := false
@@ -97,8 +133,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "removed-copy", Says: "How does a copy read on a secondary after REMOVE DATABASE?", Source: "real servers (a) 9", Servers: 2,
-			Readings: []Choice{{Reading: "ONLINE", Setting: "RemovedRestoring=false"}, {Reading: "RESTORING", Setting: "RemovedRestoring=true"}},
+			ID:      "removed-copy",
+			Says:    "How does a copy read on a secondary after REMOVE DATABASE?",
+			Source:  "real servers (a) 9",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "ONLINE", Setting: "RemovedRestoring=false"},
+				{Reading: "RESTORING", Setting: "RemovedRestoring=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Do(0, tsql.RemoveDatabase(a.Name, a.Databases[0]))
@@ -109,29 +151,45 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "names-collate", Says: "Names of databases are compared as the server's collation says: case does not count by default", Source: "columns (a) 3",
+			ID:     "names-collate",
+			Says:   "Names of databases are compared as the server's collation says: case does not count by default",
+			Source: "columns (a) 3",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				found := b.Get(0, tsql.SpelledName(strings.ToUpper(d)))
-				return either(found == d, "%s", map[bool]string{true: "found in other letters", false: found}[found == d])
+				return either(found == d, "%s",
+					map[bool]string{true: "found in other letters", false: found}[found == d])
 			},
 		},
 		{
-			ID: "suspended-lag", Says: "What is secondary_lag_seconds of a suspended copy?", Source: "columns (a) 4", Servers: 2,
-			Readings: []Choice{{Reading: "0", Setting: ""}, {Reading: "NULL", Setting: ""}, {Reading: "it grows", Setting: ""}},
+			ID:      "suspended-lag",
+			Says:    "What is secondary_lag_seconds of a suspended copy?",
+			Source:  "columns (a) 4",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "0", Setting: ""},
+				{Reading: "NULL", Setting: ""},
+				{Reading: "it grows", Setting: ""},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
 				b.Until("the primary sees it", func() bool { return a.Copy(0, 1, "is_suspended") == "1" })
 				a.Writes(0)
-				if b.Soon(3*time.Second, func() bool { v := a.Copy(0, 1, "secondary_lag_seconds"); return v != "0" && v != "NULL" }) {
+				if b.Soon(3*time.Second, func() bool {
+					v := a.Copy(0, 1, "secondary_lag_seconds")
+					return v != "0" && v != "NULL"
+				}) {
 					return reads("it grows", "")
 				}
 				return reads(a.Copy(0, 1, "secondary_lag_seconds"), "")
 			},
 		},
 		{
-			ID: "disconnected-queue", Says: "The queues of a copy that is not connected are NULL", Source: "columns (c) 4; real servers (d)", Servers: 3,
+			ID:      "disconnected-queue",
+			Says:    "The queues of a copy that is not connected are NULL",
+			Source:  "columns (c) 4; real servers (d)",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -142,8 +200,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "primary-hardened", Says: "Does last_hardened_lsn of a primary run ahead of a suspended copy?", Source: "real servers (b)", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "HardenedIsLeast=false"}, {Reading: "no, it is that of the slowest", Setting: "HardenedIsLeast=true"}},
+			ID:      "primary-hardened",
+			Says:    "Does last_hardened_lsn of a primary run ahead of a suspended copy?",
+			Source:  "real servers (b)",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "HardenedIsLeast=false"},
+				{Reading: "no, it is that of the slowest", Setting: "HardenedIsLeast=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -157,8 +221,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "seeding-rows", Says: "Does a promotion leave rows without an end in sys.dm_hadr_automatic_seeding?", Source: "columns (a) 6; real servers (a) 2 and (e) 5", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "SeedingChecksEnd=false"}, {Reading: "no", Setting: "SeedingChecksEnd=true"}},
+			ID:      "seeding-rows",
+			Says:    "Does a promotion leave rows without an end in sys.dm_hadr_automatic_seeding?",
+			Source:  "columns (a) 6; real servers (a) 2 and (e) 5",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "SeedingChecksEnd=false"},
+				{Reading: "no", Setting: "SeedingChecksEnd=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				a.Writes(1)
@@ -170,8 +240,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "none-copies", Says: "With CLUSTER_TYPE = NONE, does sys.dm_hadr_database_replica_cluster_states show copies?", Source: "columns (a) 2", Servers: 2,
-			Readings: []Choice{{Reading: "yes", Setting: "HidesCopies=false"}, {Reading: "no", Setting: "HidesCopies=true"}},
+			ID:      "none-copies",
+			Says:    "With CLUSTER_TYPE = NONE, does sys.dm_hadr_database_replica_cluster_states show copies?",
+			Source:  "columns (a) 2",
+			Servers: 2,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "HidesCopies=false"},
+				{Reading: "no", Setting: "HidesCopies=true"},
+			},
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1, None: true})
 				if b.Get(0, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_cluster_states") == "0" {
@@ -181,8 +257,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "force-holds", Says: "After FORCE, which server calls the other copies suspended?", Source: "real servers 1.1 no. 12", Servers: 3,
-			Readings: []Choice{{Reading: "their own", Setting: "HeldAfterForce=false"}, {Reading: "only the new primary", Setting: "HeldAfterForce=true"}},
+			ID:      "force-holds",
+			Says:    "After FORCE, which server calls the other copies suspended?",
+			Source:  "real servers 1.1 no. 12",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "their own", Setting: "HeldAfterForce=false"},
+				{Reading: "only the new primary", Setting: "HeldAfterForce=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -205,16 +287,27 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "force-remembered", Says: "Is a copy that has missed a FORCE suspended, if the primary's last promotion was a FAILOVER?", Source: "field guide 4.9", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "OnlyForceSuspends=false"}, {Reading: "no, it follows", Setting: "OnlyForceSuspends=true"}},
+			ID:      "force-remembered",
+			Says:    "Is a copy that has missed a FORCE suspended, if the primary's last promotion was a FAILOVER?",
+			Source:  "field guide 4.9",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "OnlyForceSuspends=false"},
+				{Reading: "no, it follows", Setting: "OnlyForceSuspends=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.StopEndpoint("mirroring"))
 				a.move(0, 1, true)
-				b.Until("the old primary follows", func() bool { a.Seat(0); return a.Seen(1, 0, "connected_state") == "1" })
+				b.Until("the old primary follows", func() bool {
+					a.Seat(0)
+					return a.Seen(1, 0, "connected_state") == "1"
+				})
 				a.move(1, 1, false)
 				b.Do(2, tsql.StartEndpoint("mirroring"))
-				suspended := func() bool { return a.Copy(2, 2, "is_suspended") == "1" || a.Copy(1, 2, "is_suspended") == "1" }
+				suspended := func() bool {
+					return a.Copy(2, 2, "is_suspended") == "1" || a.Copy(1, 2, "is_suspended") == "1"
+				}
 				b.Until("the copy is suspended or follows", func() bool {
 					if a.Seen(1, 2, "connected_state") != "1" {
 						a.Seat(2)
@@ -230,7 +323,10 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "fork-by-force", Says: "FORCE changes a database's recovery_fork_guid, and FAILOVER does not", Source: "field guide 4.9", Servers: 3,
+			ID:      "fork-by-force",
+			Says:    "FORCE changes a database's recovery_fork_guid, and FAILOVER does not",
+			Source:  "field guide 4.9",
+			Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				first := a.fork(0)
@@ -238,11 +334,15 @@ func views() []Claim {
 				second := a.fork(1)
 				a.move(1, 2, true)
 				third := a.fork(2)
-				return either(len(first) == len(third) && first == second && second != third, "changed by FAILOVER: %t, by FORCE: %t", first != second, second != third)
+				return either(len(first) == len(third) && first == second && second != third,
+					"changed by FAILOVER: %t, by FORCE: %t", first != second, second != third)
 			},
 		},
 		{
-			ID: "offline-hears", Says: "Does a secondary that was taken OFFLINE receive the configuration of the next promotion?", Source: "safety fact 2", Servers: 3,
+			ID:       "offline-hears",
+			Says:     "Does a secondary that was taken OFFLINE receive the configuration of the next promotion?",
+			Source:   "safety fact 2",
+			Servers:  3,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
@@ -263,8 +363,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "idle-copy", Says: "Does the copy of an idle database become SYNCHRONIZED after its server has restarted?", Source: "real servers (a) 6", Servers: 3,
-			Readings: []Choice{{Reading: "yes", Setting: "IdleStaysSynchronizing=false"}, {Reading: "not before something is written", Setting: "IdleStaysSynchronizing=true"}},
+			ID:      "idle-copy",
+			Says:    "Does the copy of an idle database become SYNCHRONIZED after its server has restarted?",
+			Source:  "real servers (a) 6",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "IdleStaysSynchronizing=false"},
+				{Reading: "not before something is written", Setting: "IdleStaysSynchronizing=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(1)
@@ -282,8 +388,14 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "add-under-rule", Says: "What does ADD DATABASE say where the commit rule wants a secondary and none has a copy yet?", Source: "real servers 1.1 no. 2", Servers: 3,
-			Readings: []Choice{{Reading: "accepted", Setting: "AddIs988=false"}, {Reading: "error 988", Setting: "AddIs988=true"}},
+			ID:      "add-under-rule",
+			Says:    "What does ADD DATABASE say where the commit rule wants a secondary and none has a copy yet?",
+			Source:  "real servers 1.1 no. 2",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "accepted", Setting: "AddIs988=false"},
+				{Reading: "error 988", Setting: "AddIs988=true"},
+			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				r := b.Try(0, tsql.AddDatabase(a.Name, b.NewDatabase(0)))
@@ -294,10 +406,18 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "join-without-link", Says: "JOIN is refused for a moment, not for good, while no link to the primary is up (35250, 41158 or 41160)", Source: "dry run F2", Servers: 2,
+			ID: "join-without-link",
+			Says: "JOIN is refused for a moment, not for good, while no link to the primary is up (35250, " +
+				"41158 or 41160)",
+			Source:  "dry run F2",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
-				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)), tsql.StopEndpoint("mirroring"))
+				b.Do(
+					0,
+					tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)),
+					tsql.StopEndpoint("mirroring"),
+				)
 				r := b.Try(1, tsql.Join(a.Name, true))
 				b.Do(0, tsql.StartEndpoint("mirroring"))
 				passes := r.Err != nil && r.Err.NotReadyYet()
@@ -306,17 +426,24 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "batch-goes-on", Says: "A batch continues after a refused change of the write lease", Source: "columns (a) 5; dry run Q5",
+			ID:     "batch-goes-on",
+			Says:   "A batch continues after a refused change of the write lease",
+			Source: "columns (a) 5; dry run Q5",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				u := b.Unique("after")
-				r := b.Try(0, tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, time.Minute)+"\nCREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"';")
+				r := b.Try(0,
+					tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, time.Minute)+"\nCREATE LOGIN "+u+
+						" WITH PASSWORD = N'"+productPassword+"';")
 				went := b.Get(0, "SELECT COUNT(*) FROM sys.server_principals WHERE name = "+tsql.Literal(u)) == "1"
 				return either(r.Has(47116) && went, "%v; the next statement was carried out", r)
 			},
 		},
 		{
-			ID: "name-in-the-way", Says: "A database of the same name on a secondary is in the way of seeding, and is left alone", Source: "field guide 2, row 71; real servers 1.1 no. 10", Servers: 2,
+			ID:      "name-in-the-way",
+			Says:    "A database of the same name on a secondary is in the way of seeding, and is left alone",
+			Source:  "field guide 2, row 71; real servers 1.1 no. 10",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := b.NewDatabase(0)
@@ -331,7 +458,10 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "none-restart", Says: "With CLUSTER_TYPE = NONE a primary comes back from a crash as PRIMARY", Source: "real servers (c)", Servers: 2,
+			ID:      "none-restart",
+			Says:    "With CLUSTER_TYPE = NONE a primary comes back from a crash as PRIMARY",
+			Source:  "real servers (c)",
+			Servers: 2,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1, None: true})
 				b.Restart(0)
@@ -340,7 +470,9 @@ func views() []Claim {
 			},
 		},
 		{
-			ID: "volume", Says: "master and the error log lie on the volume where the image puts them", Source: "field guide §7",
+			ID:     "volume",
+			Says:   "master and the error log lie on the volume where the image puts them",
+			Source: "field guide §7",
 			Try: func(b *Bench) Answer {
 				data, err := b.Servers[0].Files(b.ctx, "data")
 				b.Must("list data", err)
@@ -375,5 +507,7 @@ func (a *AG) move(from, to int, force bool) {
 // fork is the recovery fork of the first database on a primary, once that accepts writes.
 func (a *AG) fork(i int) string {
 	a.Writes(i)
-	return a.b.Peek(i, "SELECT CONVERT(nvarchar(36), recovery_fork_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID("+tsql.Literal(a.Databases[0])+")")
+	return a.b.Peek(i,
+		"SELECT CONVERT(nvarchar(36), recovery_fork_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID("+
+			tsql.Literal(a.Databases[0])+")")
 }

@@ -99,8 +99,13 @@ func (l *containers) Start(ctx context.Context, n int, env ...string) (Site, err
 		return give("network", "create", name)
 	}
 	for i := range n {
-		c := &container{command: l.command, image: l.image, name: fmt.Sprintf("sql-%d", i), id: fmt.Sprintf("%s-%d", site.prefix, i),
-			env: serverEnv(i, append([]string{"MSSQL_MEMORY_LIMIT_MB=2000"}, env...))}
+		c := &container{
+			command: l.command,
+			image:   l.image,
+			name:    fmt.Sprintf("sql-%d", i),
+			id:      fmt.Sprintf("%s-%d", site.prefix, i),
+			env:     serverEnv(i, append([]string{"MSSQL_MEMORY_LIMIT_MB=2000"}, env...)),
+		}
 		c.network = c.id
 		if err := network(c.network); err != nil {
 			return fail(err)
@@ -149,7 +154,9 @@ func (c *container) Address() string {
 
 // launch makes the container.
 func (c *container) launch(ctx context.Context, volume ...string) error {
-	args := append([]string{"run", "--detach", "--name", c.id, "--hostname", c.name, "--network", c.network, "--publish", "127.0.0.1::1433"}, volume...)
+	args := append([]string{
+		"run", "--detach", "--name", c.id, "--hostname", c.name, "--network", c.network, "--publish", "127.0.0.1::1433",
+	}, volume...)
 	for _, e := range c.env {
 		args = append(args, "--env", e)
 	}

@@ -52,29 +52,40 @@ func TestContainers_SteerServers(t *testing.T) {
 			}
 		}
 	}
-	a, err := r.Ask(t.Context(), &Claim{Env: []string{"MSSQLSIM_START_SECONDS=0.05"}, Try: func(b *Bench) Answer {
-		d := b.NewDatabase(0)
-		b.Restart(0)
-		b.Must("stop", b.Servers[0].Stop(b.ctx))
-		b.Must("start", b.Servers[0].Start(b.ctx))
-		b.Up(0)
-		files, err := b.Servers[0].Files(b.ctx, "data")
-		b.Must("list files", err)
-		return either(slices.Contains(files, "master.mdf") && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0", "%v", files)
-	}})
+	a, err := r.Ask(t.Context(), &Claim{
+		Env: []string{"MSSQLSIM_START_SECONDS=0.05"},
+		Try: func(b *Bench) Answer {
+			d := b.NewDatabase(0)
+			b.Restart(0)
+			b.Must("stop", b.Servers[0].Stop(b.ctx))
+			b.Must("start", b.Servers[0].Start(b.ctx))
+			b.Up(0)
+			files, err := b.Servers[0].Files(b.ctx, "data")
+			b.Must("list files", err)
+			return either(
+				slices.Contains(files, "master.mdf") && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0", "%v",
+				files,
+			)
+		},
+	})
 	if err != nil || a.Verdict != Holds {
 		t.Errorf("kill, stop and start: %v %+v", err, a)
 	}
-	a, err = r.Ask(t.Context(), &Claim{Own: true, Try: func(b *Bench) Answer {
-		d := b.NewDatabase(0)
-		b.Must("write", b.Servers[0].Write(b.ctx, "data/note", []byte(" as it is\n")))
-		b.Replace(0, false, "MSSQL_PID=Express")
-		b.Move(0)
-		note, err := b.Servers[0].Read(b.ctx, "data/note")
-		b.Must("read", err)
-		edition := b.Get(0, "SELECT CONVERT(varchar(60), SERVERPROPERTY('Edition'))")
-		return either(string(note) == " as it is\n" && strings.HasPrefix(edition, "Express") && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0", "%q, %s", note, edition)
-	}})
+	a, err = r.Ask(t.Context(), &Claim{
+		Own: true,
+		Try: func(b *Bench) Answer {
+			d := b.NewDatabase(0)
+			b.Must("write", b.Servers[0].Write(b.ctx, "data/note", []byte(" as it is\n")))
+			b.Replace(0, false, "MSSQL_PID=Express")
+			b.Move(0)
+			note, err := b.Servers[0].Read(b.ctx, "data/note")
+			b.Must("read", err)
+			edition := b.Get(0, "SELECT CONVERT(varchar(60), SERVERPROPERTY('Edition'))")
+			return either(string(note) == " as it is\n" &&
+				strings.HasPrefix(edition, "Express") &&
+				b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0", "%q, %s", note, edition)
+		},
+	})
 	if err != nil || a.Verdict != Holds {
 		t.Errorf("replace: %v %+v", err, a)
 	}
@@ -82,7 +93,9 @@ func TestContainers_SteerServers(t *testing.T) {
 		t.Error(err)
 	}
 	asked, err := os.ReadFile(filepath.Join(dir, "asked"))
-	if err != nil || !strings.Contains(string(asked), "--publish 127.0.0.1::1433") || !strings.Contains(string(asked), "any/image:tag") {
+	if err != nil ||
+		!strings.Contains(string(asked), "--publish 127.0.0.1::1433") ||
+		!strings.Contains(string(asked), "any/image:tag") {
 		t.Errorf("%v\n%s", err, asked)
 	}
 	if left, _ := os.ReadDir(dir); len(left) != 1 {
@@ -94,7 +107,9 @@ func TestContainers_SteerServers(t *testing.T) {
 func TestContainers_AreCutApart(t *testing.T) {
 	dir := t.TempDir()
 	script := filepath.Join(dir, "engine")
-	if err := os.WriteFile(script, []byte("#!/bin/sh\necho \"$*\" >>"+dir+"/asked\n[ \"$1\" != port ] || echo 127.0.0.1:1\n"), 0o700); err != nil {
+	if err := os.WriteFile(
+		script, []byte("#!/bin/sh\necho \"$*\" >>"+dir+"/asked\n[ \"$1\" != port ] || echo 127.0.0.1:1\n"), 0o700,
+	); err != nil {
 		t.Fatal(err)
 	}
 	lab, err := NewContainers(script, "image")

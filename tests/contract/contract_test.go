@@ -236,10 +236,13 @@ func TestGroups_AreMadeUnderEachReading(t *testing.T) {
 				settings[choice.Setting] = true
 				t.Run(choice.Setting, func(t *testing.T) {
 					t.Parallel()
-					a, err := r.Ask(t.Context(), &Claim{Servers: 2, Try: func(b *Bench) Answer {
-						insert := b.Make(Group{Replicas: 2, Databases: 1}).Insert(0)
-						return either(insert.OK(), "INSERT: %v", insert)
-					}}, choice.Setting)
+					a, err := r.Ask(t.Context(), &Claim{
+						Servers: 2,
+						Try: func(b *Bench) Answer {
+							insert := b.Make(Group{Replicas: 2, Databases: 1}).Insert(0)
+							return either(insert.OK(), "INSERT: %v", insert)
+						},
+					}, choice.Setting)
 					if err != nil || a.Verdict != Holds {
 						t.Errorf("%v %+v", err, a)
 					}

@@ -25,9 +25,19 @@ func (b *Bench) Knock(i int, query string, way func(*msdsn.Config)) (string, Rep
 	host, port, err := net.SplitHostPort(b.Servers[i].Address())
 	b.Must("find the server", err)
 	config := msdsn.Config{
-		Host: host, Protocols: []string{"tcp"}, User: "sa", Password: saPassword, AppName: "contract",
-		Encryption: msdsn.EncryptionRequired, HostInCertificateProvided: true, DisableRetry: true,
-		TLSConfig: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, DynamicRecordSizingDisabled: true},
+		Host:                      host,
+		Protocols:                 []string{"tcp"},
+		User:                      "sa",
+		Password:                  saPassword,
+		AppName:                   "contract",
+		Encryption:                msdsn.EncryptionRequired,
+		HostInCertificateProvided: true,
+		DisableRetry:              true,
+		TLSConfig: &tls.Config{
+			InsecureSkipVerify:          true,
+			MinVersion:                  tls.VersionTLS12,
+			DynamicRecordSizingDisabled: true,
+		},
 	}
 	config.Port, err = strconv.ParseUint(port, 10, 16)
 	b.Must("find the server", err)

@@ -28,7 +28,11 @@ func NewPods(image, namespace string) (Lab, error) {
 	if namespace == "" {
 		namespace = "contract"
 	}
-	l := &pods{command: command{name: "kubectl", args: []string{"--namespace", namespace}}, image: image, namespace: namespace}
+	l := &pods{
+		command:   command{name: "kubectl", args: []string{"--namespace", namespace}},
+		image:     image,
+		namespace: namespace,
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if _, err := l.run(ctx, "get", "namespace", namespace); err != nil {
@@ -93,7 +97,13 @@ func (l *pods) Start(ctx context.Context, n int, env ...string) (Site, error) {
 			name, value, _ := strings.Cut(e, "=")
 			variables = append(variables, fmt.Sprintf("{name: %s, value: %q}", name, value))
 		}
-		p := &pod{command: l.command, image: l.image, name: fmt.Sprintf("sql-%d", i), id: fmt.Sprintf("%s-%d", site.name, i), site: site.name}
+		p := &pod{
+			command: l.command,
+			image:   l.image,
+			name:    fmt.Sprintf("sql-%d", i),
+			id:      fmt.Sprintf("%s-%d", site.name, i),
+			site:    site.name,
+		}
 		site.pods = append(site.pods, p)
 		fmt.Fprintf(&manifest, podManifest, p.id, site.name, p.name, l.image, loop, strings.Join(variables, ", "))
 	}
@@ -156,7 +166,8 @@ func (p *pod) shell(ctx context.Context, script string) (string, error) {
 
 // each does something with every process of the server, whose first one watches the second.
 func each(action string) string {
-	return `for p in /proc/[0-9]*; do case "$(cat $p/comm 2>/dev/null)" in sqlservr*) pid=${p##*/}; ` + action + `;; esac; done; true`
+	return `for p in /proc/[0-9]*; do case "$(cat $p/comm 2>/dev/null)" in sqlservr*) pid=${p##*/}; ` + action +
+		`;; esac; done; true`
 }
 
 // end returns when no process is left.
@@ -194,7 +205,8 @@ func (p *pod) Read(ctx context.Context, name string) ([]byte, error) {
 }
 
 func (p *pod) Write(ctx context.Context, name string, content []byte) error {
-	_, err := p.pass(ctx, content, append([]string{"exec", "--stdin", p.id, "--container=mssql", "--"}, write(name)...)...)
+	_, err := p.pass(ctx, content,
+		append([]string{"exec", "--stdin", p.id, "--container=mssql", "--"}, write(name)...)...)
 	return err
 }
 

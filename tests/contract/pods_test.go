@@ -22,7 +22,8 @@ import (
 // TestPods_AreWhatKubernetesTakes looks at what kubectl is told: a script stands in for it.
 func TestPods_AreWhatKubernetesTakes(t *testing.T) {
 	dir := t.TempDir()
-	script := "#!/bin/sh\necho \"$*\" >>" + dir + "/asked\ncase \"$*\" in *apply*) cat >" + dir + "/manifest ;; *port-forward*) exec sleep 60 ;; esac\n"
+	script := "#!/bin/sh\necho \"$*\" >>" + dir + "/asked\ncase \"$*\" in *apply*) cat >" + dir +
+		"/manifest ;; *port-forward*) exec sleep 60 ;; esac\n"
 	if err := os.WriteFile(filepath.Join(dir, "kubectl"), []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -56,19 +57,27 @@ func TestPods_AreWhatKubernetesTakes(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := p.Spec.Containers[0]
-		if p.Spec.Hostname != s.Name() || s.URL() != "TCP://"+p.Spec.Hostname+"."+p.Spec.Subdomain+":5022" || p.Spec.Subdomain != service.Name ||
+		if p.Spec.Hostname != s.Name() ||
+			s.URL() != "TCP://"+p.Spec.Hostname+"."+p.Spec.Subdomain+":5022" ||
+			p.Spec.Subdomain != service.Name ||
 			service.Spec.Selector["contract-site"] != p.Labels["contract-site"] {
 			t.Errorf("peers do not find %s: %+v", s.URL(), p.Spec)
 		}
-		if !slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_SA_PASSWORD", Value: saPassword}) || !slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_PID", Value: "Developer"}) {
+		if !slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_SA_PASSWORD", Value: saPassword}) ||
+			!slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_PID", Value: "Developer"}) {
 			t.Errorf("environment %+v", c.Env)
 		}
-		if out, err := exec.CommandContext(t.Context(), "/bin/sh", "-n", "-c", c.Command[2]).CombinedOutput(); err != nil {
+		if out, err := exec.CommandContext(
+			t.Context(), "/bin/sh", "-n", "-c", c.Command[2],
+		).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v %s", c.Command[2], err, out)
 		}
 	}
 	for _, action := range []string{"kill -STOP $pid", "kill -CONT $pid; kill -KILL $pid"} {
-		if out, err := exec.CommandContext(t.Context(), "/bin/sh", "-n", "-c", each(action)).CombinedOutput(); err != nil { // read, not run
+		// read, not run
+		if out, err := exec.CommandContext(
+			t.Context(), "/bin/sh", "-n", "-c", each(action),
+		).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v %s", action, err, out)
 		}
 	}
@@ -107,29 +116,33 @@ func TestPods_SteerServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := NewRunner(lab)
-	a, err := r.Ask(t.Context(), &Claim{Env: []string{"MSSQL_PID=Developer"}, Try: func(b *Bench) Answer {
-		s := b.Servers[0]
-		b.Must("freeze", s.Freeze(b.ctx))
-		frozen := b.SA0(2 * time.Second)
-		b.Must("thaw", s.Thaw(b.ctx))
-		b.Up(0)
-		d := b.NewDatabase(0)
-		b.Must("kill", s.Kill(b.ctx))
-		down := b.SA0(2 * time.Second)
-		b.Must("start", s.Start(b.ctx))
-		b.Up(0)
-		b.Must("stop", s.Stop(b.ctx))
-		b.Must("start", s.Start(b.ctx))
-		b.Up(0)
-		b.Must("write", s.Write(b.ctx, "data/note", []byte(" as it is\n")))
-		b.Replace(0, true)
-		note, err := s.Read(b.ctx, "data/note")
-		b.Must("read", err)
-		files, err := s.Files(b.ctx, "data")
-		b.Must("list files", err)
-		kept := string(note) == " as it is\n" && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0"
-		return either(!frozen && !down && kept && slices.Contains(files, "master.mdf"), "answers while frozen: %t, killed: %t; kept: %t %v", frozen, down, kept, files)
-	}})
+	a, err := r.Ask(t.Context(), &Claim{
+		Env: []string{"MSSQL_PID=Developer"},
+		Try: func(b *Bench) Answer {
+			s := b.Servers[0]
+			b.Must("freeze", s.Freeze(b.ctx))
+			frozen := b.SA0(2 * time.Second)
+			b.Must("thaw", s.Thaw(b.ctx))
+			b.Up(0)
+			d := b.NewDatabase(0)
+			b.Must("kill", s.Kill(b.ctx))
+			down := b.SA0(2 * time.Second)
+			b.Must("start", s.Start(b.ctx))
+			b.Up(0)
+			b.Must("stop", s.Stop(b.ctx))
+			b.Must("start", s.Start(b.ctx))
+			b.Up(0)
+			b.Must("write", s.Write(b.ctx, "data/note", []byte(" as it is\n")))
+			b.Replace(0, true)
+			note, err := s.Read(b.ctx, "data/note")
+			b.Must("read", err)
+			files, err := s.Files(b.ctx, "data")
+			b.Must("list files", err)
+			kept := string(note) == " as it is\n" && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0"
+			return either(!frozen && !down && kept && slices.Contains(files, "master.mdf"),
+				"answers while frozen: %t, killed: %t; kept: %t %v", frozen, down, kept, files)
+		},
+	})
 	if err != nil || a.Verdict != Holds {
 		t.Errorf("%v %+v", err, a)
 	}

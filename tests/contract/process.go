@@ -65,11 +65,28 @@ func (p *processes) Start(ctx context.Context, n int, env ...string) (Site, erro
 		if err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}
-		s := &process{program: p.program, name: fmt.Sprintf("sql-%d", i), version: p.version, dir: filepath.Join(dir, strconv.Itoa(i)), port: free[0], endpoint: free[1]}
+		s := &process{
+			program:  p.program,
+			name:     fmt.Sprintf("sql-%d", i),
+			version:  p.version,
+			dir:      filepath.Join(dir, strconv.Itoa(i)),
+			port:     free[0],
+			endpoint: free[1],
+		}
 		// Times of a real server would only make the claims slow here.
-		s.env = append([]string{"MSSQLSIM_ROOT=" + s.dir, "MSSQLSIM_SERVER_NAME=" + s.name, "MSSQLSIM_VERSION=" + p.version, "MSSQLSIM_DAC_PORT=0",
-			"MSSQL_IP_ADDRESS=127.0.0.1", "MSSQL_TCP_PORT=" + strconv.Itoa(s.port), "MSSQLSIM_START_SECONDS=0.05", "MSSQLSIM_SETUP_SECONDS=0.05", "MSSQLSIM_TIME_SCALE=0.3", "MSSQLSIM_PASSWORD_ROUNDS=100",
-			"HOME=" + s.dir, "PATH=" + os.Getenv("PATH")}, serverEnv(i, env)...) // of two values the last one counts
+		s.env = append([]string{
+			"MSSQLSIM_ROOT=" + s.dir,
+			"MSSQLSIM_SERVER_NAME=" + s.name,
+			"MSSQLSIM_VERSION=" + p.version,
+			"MSSQLSIM_DAC_PORT=0",
+			"MSSQL_IP_ADDRESS=127.0.0.1",
+			"MSSQL_TCP_PORT=" + strconv.Itoa(s.port),
+			"MSSQLSIM_START_SECONDS=0.05",
+			"MSSQLSIM_SETUP_SECONDS=0.05",
+			"MSSQLSIM_TIME_SCALE=0.3",
+			"MSSQLSIM_PASSWORD_ROUNDS=100",
+			"HOME=" + s.dir, "PATH=" + os.Getenv("PATH"),
+		}, serverEnv(i, env)...) // of two values the last one counts
 		if err := os.MkdirAll(s.dir, 0o750); err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}

@@ -117,10 +117,12 @@ func Document(topics []Topic, results []*Result) string {
 			real = append(real, r.Name())
 		}
 	}
-	seen := "**No claim has been tried on Microsoft's server yet.** All were seen on the project's own " + names(simulated) +
+	seen := "**No claim has been tried on Microsoft's server yet.** All were seen on the project's own " +
+		names(simulated) +
 		", which proves that the tests work, and nothing about SQL Server."
 	if len(real) > 0 {
-		seen = "Tried on SQL Server " + names(real) + ". What was only seen on the simulator proves nothing about SQL Server."
+		seen = "Tried on SQL Server " + names(real) +
+			". What was only seen on the simulator proves nothing about SQL Server."
 	}
 	fmt.Fprintf(&b, preface, seen)
 	for _, t := range topics {
@@ -193,8 +195,12 @@ func ReadingsOf(topics []Topic, r *Result) (*readings.File, error) {
 		return nil, ErrSimulated
 	}
 	out := &readings.File{
-		Version: r.year(), Build: r.Version, Edition: r.Edition, Image: r.Image,
-		Readings: map[string]string{}, From: map[string][]string{},
+		Version:  r.year(),
+		Build:    r.Version,
+		Edition:  r.Edition,
+		Image:    r.Image,
+		Readings: map[string]string{},
+		From:     map[string][]string{},
 	}
 	for _, t := range topics {
 		for _, c := range t.Claims {

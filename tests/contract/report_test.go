@@ -15,12 +15,29 @@ import (
 )
 
 func questions() []Topic {
-	return []Topic{{Name: "Leases", Claims: []Claim{
-		{ID: "a", Says: "Is it | so?", Source: "a page", Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}}},
-		{ID: "b", Says: "Or so?", Source: "another", Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}}},
-		{ID: "c", Says: "And this?", Readings: []Choice{{Reading: "short", Setting: "B=1s"}, {Reading: "long", Setting: "B=2s"}}},
-		{ID: "d", Says: "That holds", Source: "a page"},
-	}}}
+	return []Topic{{
+		Name: "Leases",
+		Claims: []Claim{
+			{
+				ID:       "a",
+				Says:     "Is it | so?",
+				Source:   "a page",
+				Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}},
+			},
+			{
+				ID:       "b",
+				Says:     "Or so?",
+				Source:   "another",
+				Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}},
+			},
+			{
+				ID:       "c",
+				Says:     "And this?",
+				Readings: []Choice{{Reading: "short", Setting: "B=1s"}, {Reading: "long", Setting: "B=2s"}},
+			},
+			{ID: "d", Says: "That holds", Source: "a page"},
+		},
+	}}
 }
 
 func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
@@ -29,11 +46,26 @@ func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(root, filepath.Dir(factsPage)), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	topics := []Topic{{Name: "Leases", Claims: []Claim{
-		{ID: "a", Readings: []Choice{{Reading: "no", Setting: "LapseResolves=false"}, {Reading: "yes", Setting: "LapseResolves=true"}}},
-		{ID: "b", Readings: []Choice{{Reading: "at once", Setting: "DropTakes=0s"}, {Reading: "later", Setting: "DropTakes=3s"}}},
-		{ID: "c", Readings: []Choice{{Reading: "one", Setting: ""}, {Reading: "two", Setting: ""}}},
-	}}}
+	topics := []Topic{{
+		Name: "Leases",
+		Claims: []Claim{
+			{
+				ID: "a",
+				Readings: []Choice{
+					{Reading: "no", Setting: "LapseResolves=false"},
+					{Reading: "yes", Setting: "LapseResolves=true"},
+				},
+			},
+			{
+				ID: "b",
+				Readings: []Choice{
+					{Reading: "at once", Setting: "DropTakes=0s"},
+					{Reading: "later", Setting: "DropTakes=3s"},
+				},
+			},
+			{ID: "c", Readings: []Choice{{Reading: "one", Setting: ""}, {Reading: "two", Setting: ""}}},
+		},
+	}}
 	r := &Result{Subject: Subject{Version: "16.0.4215.2", Simulated: true}}
 	r.Note("a", Answer{Verdict: Reading, Reading: "yes"})
 	r.Note("b", Answer{Verdict: Undecided})
@@ -70,7 +102,9 @@ func TestReadings_ThatClaimsDisagreeAboutAreLeftOut(t *testing.T) {
 		t.Errorf("readings: %v %+v", err, got)
 	}
 	r.Note("b", Answer{Verdict: Reading, Reading: "yes"})
-	if got, err = ReadingsOf(questions(), r); err != nil || !slices.Equal(got.Disputed, []string{"A"}) || got.Readings["A"] != "" {
+	if got, err = ReadingsOf(questions(), r); err != nil ||
+		!slices.Equal(got.Disputed, []string{"A"}) ||
+		got.Readings["A"] != "" {
 		t.Errorf("two claims that disagree: %v %+v", err, got)
 	}
 }
@@ -90,7 +124,8 @@ func TestChoices_AreKnownToTheSimulator(t *testing.T) {
 					t.Errorf("%s: %q: %v", c.ID, choice.Reading, err)
 				}
 				if (r == engine.Readings{}) != (i == 0) {
-					t.Errorf("%s: %q is %s: only the first is the working assumption", c.ID, choice.Reading, choice.Setting)
+					t.Errorf("%s: %q is %s: only the first is the working assumption",
+						c.ID, choice.Reading, choice.Setting)
 				}
 			}
 		}
@@ -116,7 +151,8 @@ func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 		return Document(questions(), all)
 	}
 	if d := document(); !strings.Contains(d, "No claim has been tried on Microsoft's server") ||
-		!strings.Contains(d, `| Is it \| so? | yes |  | simulator 2019, 2022 |`) || !strings.Contains(d, "| Or so? | not tried |  |  |") {
+		!strings.Contains(d, `| Is it \| so? | yes |  | simulator 2019, 2022 |`) ||
+		!strings.Contains(d, "| Or so? | not tried |  |  |") {
 		t.Error(d)
 	}
 	r := &Result{Subject: Subject{Version: "16.0.4165.4"}}
@@ -125,7 +161,9 @@ func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 		t.Fatal(err)
 	}
 	if d := document(); strings.Contains(d, "No claim has been tried") ||
-		!strings.Contains(d, "| That holds | **does not hold** | error 2 | 2022 (16.0.4165.4) |\n|  | holds | error 1 | simulator 2019, 2022 |") {
+		!strings.Contains(d,
+			"| That holds | **does not hold** | error 2 | 2022 (16.0.4165.4) |\n"+
+				"|  | holds | error 1 | simulator 2019, 2022 |") {
 		t.Error(d)
 	}
 }
@@ -150,7 +188,8 @@ func TestDocument_IsWhatTheResultsSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(page) != want {
-		t.Errorf("%s is not what the results say: run make golden, or make contract after a change of claims", factsPage)
+		t.Errorf("%s is not what the results say: run make golden, or make contract after a change of claims",
+			factsPage)
 	}
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {

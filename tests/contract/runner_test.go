@@ -22,7 +22,9 @@ func rerun(t *testing.T, tests, timeout string, env ...string) (string, error) {
 		t.Skip("starts servers")
 	}
 	c := exec.CommandContext(t.Context(), os.Args[0], "-test.run="+tests, "-test.timeout="+timeout)
-	c.Env = isolate.Environ(append([]string{"LAB=", "SQLSERVER_IMAGE=", "CONTRACT_WRITE=", "CONTRACT_ANSWERS="}, env...)...)
+	c.Env = isolate.Environ(append([]string{
+		"LAB=", "SQLSERVER_IMAGE=", "CONTRACT_WRITE=", "CONTRACT_ANSWERS=",
+	}, env...)...)
 	out, err := c.CombinedOutput()
 	return string(out), err
 }
@@ -34,12 +36,16 @@ func TestRun_RemovesItsServersAtATimeOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	engine := filepath.Join(t.TempDir(), "engine")
-	if err := os.WriteFile(engine, fmt.Appendf(nil, "#!/bin/sh\necho \"$1\" >>\"$0.calls\"\necho 127.0.0.1:%d\n", silent[0]), 0o700); err != nil {
+	if err := os.WriteFile(
+		engine, fmt.Appendf(nil, "#!/bin/sh\necho \"$1\" >>\"$0.calls\"\necho 127.0.0.1:%d\n", silent[0]), 0o700,
+	); err != nil {
 		t.Fatal(err)
 	}
 	out, err := rerun(t, "^TestContract$", "30s", "SQLSERVER_IMAGE=image", "ACCEPT_EULA=Y", "CONTAINER_ENGINE="+engine)
 	calls, _ := os.ReadFile(engine + ".calls")
-	if made, removed := strings.Count(string(calls), "run\n"), strings.Count(string(calls), "rm\n"); err == nil || made == 0 || removed < made {
+	if made, removed := strings.Count(string(calls), "run\n"), strings.Count(string(calls), "rm\n"); err == nil ||
+		made == 0 ||
+		removed < made {
 		t.Errorf("%d of %d servers were removed: %v\n%.500s", removed, made, err, out)
 	}
 }
@@ -96,7 +102,10 @@ func TestRunner_StaysWithinTheRoomOfItsLaboratory(t *testing.T) {
 	lab := &oneSite{}
 	r := NewRunner(lab)
 	for _, own := range []bool{false, true, false} {
-		a, err := r.Ask(t.Context(), &Claim{Own: own, Try: func(*Bench) Answer { return either(lab.running == 1, "%d sites run", lab.running) }})
+		a, err := r.Ask(t.Context(), &Claim{
+			Own: own,
+			Try: func(*Bench) Answer { return either(lab.running == 1, "%d sites run", lab.running) },
+		})
 		if err != nil || a.Verdict != Holds {
 			t.Errorf("with servers of its own %t: %+v, %v", own, a, err)
 		}

@@ -45,14 +45,18 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 	}{
 		{title: "Preparing the cluster", run: s.Open},
 		{title: "Starting a small S3 server for the backups", run: d.startStore},
-		{title: "Installing the operator with the plugin", run: func(ctx context.Context) error { return s.InstallOperator(ctx, os.Stdout) }},
+		{
+			title: "Installing the operator with the plugin",
+			run:   func(ctx context.Context) error { return s.InstallOperator(ctx, os.Stdout) },
+		},
 		{title: "Creating the availability group demo: three replicas, one database, backups", run: d.create},
 		{title: "Taking the first backup", run: d.backUp},
 		{title: "Dropping a table by mistake, and bringing it back", run: d.bringBack},
 	} {
 		fmt.Printf("\n== %s\n", step.title)
 		if err := step.run(ctx); err != nil {
-			fmt.Fprintf(os.Stderr, "\nThe demo has stopped. The same command continues it, and %s removes it.\n", s.DownCommand())
+			fmt.Fprintf(os.Stderr, "\nThe demo has stopped. The same command continues it, and %s removes it.\n",
+				s.DownCommand())
 			return err
 		}
 	}
@@ -66,7 +70,9 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 
 func (d demo) run(ctx context.Context, args ...string) error {
 	if err := d.Plugin(ctx, os.Stdout, args...).Run(); err != nil {
-		return exit.Errorf(exit.Unexpected, fmt.Sprintf("for a bug report: %s && %s report %s --errorlog", d.export(), d.plugin(), group), "%s has failed: %w", args[0], err)
+		return exit.Errorf(exit.Unexpected,
+			fmt.Sprintf("for a bug report: %s && %s report %s --errorlog", d.export(), d.plugin(), group),
+			"%s has failed: %w", args[0], err)
 	}
 	return nil
 }
@@ -101,14 +107,20 @@ func (d demo) create(ctx context.Context) error {
 	g, err := d.group(ctx)
 	switch {
 	case apierrors.IsNotFound(err):
-		return d.run(ctx, slices.Concat([]string{"create", "ag", group, "--replicas", "3", "--database", "orders",
-			"--backup-store", sandbox.StoreURL, "--backup-log-interval", "1m"}, d.StoreFlags("--backup"), d.ServerFlags())...)
+		return d.run(ctx, slices.Concat([]string{
+			"create", "ag", group, "--replicas", "3", "--database", "orders",
+			"--backup-store", sandbox.StoreURL, "--backup-log-interval", "1m",
+		}, d.StoreFlags("--backup"),
+			d.ServerFlags())...)
 	case err != nil:
 		return err
 	case g.Spec.Image != d.ServerImage && (d.ServerImage != "" || !strings.Contains(g.Spec.Image, "mssqlsim")):
-		return exit.Errorf(exit.Conflict, "remove it first: "+d.DownCommand(), "the group of an earlier demo runs %s, not %s", g.Spec.Image, d.Describe())
-	case d.PullSecret != "" && len(g.Spec.ImagePullSecrets) == 0, d.ServerImage == "" && !strings.HasPrefix(g.Spec.Image, d.Registry):
-		return exit.Errorf(exit.Conflict, "remove it first: "+d.DownCommand(), "the group of an earlier demo has another REGISTRY or PULL_SECRET")
+		return exit.Errorf(exit.Conflict, "remove it first: "+d.DownCommand(),
+			"the group of an earlier demo runs %s, not %s", g.Spec.Image, d.Describe())
+	case d.PullSecret != "" && len(g.Spec.ImagePullSecrets) == 0,
+		d.ServerImage == "" && !strings.HasPrefix(g.Spec.Image, d.Registry):
+		return exit.Errorf(exit.Conflict, "remove it first: "+d.DownCommand(),
+			"the group of an earlier demo has another REGISTRY or PULL_SECRET")
 	}
 	return d.run(ctx, "status", group, "-w", "--until=healthy", "--timeout", "20m")
 }

@@ -27,7 +27,9 @@ func (e *env) actingController(t *testing.T) *corev1.Pod {
 	t.Helper()
 	o := manifests.Default()
 	l := &coordinationv1.Lease{}
-	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: o.Namespace, Name: "kubectl-mssql-controller"}, l); err != nil || l.Spec.HolderIdentity == nil {
+	if err := e.client.Get(
+		t.Context(), client.ObjectKey{Namespace: o.Namespace, Name: "kubectl-mssql-controller"}, l,
+	); err != nil || l.Spec.HolderIdentity == nil {
 		return nil
 	}
 	name, _, _ := strings.Cut(*l.Spec.HolderIdentity, "_")
@@ -52,7 +54,9 @@ func (e *env) controllers(t *testing.T) []corev1.Pod {
 	t.Helper()
 	var pods corev1.PodList
 	o := manifests.Default()
-	if err := e.client.List(t.Context(), &pods, client.InNamespace(o.Namespace), client.MatchingLabels{"app.kubernetes.io/component": "controller"}); err != nil {
+	if err := e.client.List(t.Context(), &pods, client.InNamespace(o.Namespace), client.MatchingLabels{
+		"app.kubernetes.io/component": "controller",
+	}); err != nil {
 		return nil
 	}
 	return pods.Items
@@ -82,16 +86,20 @@ func (e *env) freshControllers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true, func(context.Context) (bool, error) {
-		ready := 0
-		for _, p := range e.controllers(t) {
-			if len(p.Status.ContainerStatuses) > 0 && p.Status.ContainerStatuses[0].Ready && restarts(&p) == 0 && p.DeletionTimestamp == nil {
-				ready++
+	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true,
+		func(context.Context) (bool, error) {
+			ready := 0
+			for _, p := range e.controllers(t) {
+				if len(p.Status.ContainerStatuses) > 0 &&
+					p.Status.ContainerStatuses[0].Ready &&
+					restarts(&p) == 0 &&
+					p.DeletionTimestamp == nil {
+					ready++
+				}
 			}
-		}
-		acting := e.actingController(t)
-		return ready == int(manifests.Default().Replicas) && acting != nil && acting.DeletionTimestamp == nil, nil
-	})
+			acting := e.actingController(t)
+			return ready == int(manifests.Default().Replicas) && acting != nil && acting.DeletionTimestamp == nil, nil
+		})
 	if err != nil {
 		t.Fatal("the controllers were not replaced in two minutes")
 	}
@@ -102,7 +110,8 @@ func (s *scene) controllersGoOn(t *testing.T) bool {
 	t.Helper()
 	for _, p := range s.e.controllers(t) {
 		if n := restarts(&p); n > 0 {
-			t.Errorf("the container of %s was started anew %d times: an outage of the API server is no crash", p.Name, n)
+			t.Errorf("the container of %s was started anew %d times: an outage of the API server is no crash",
+				p.Name, n)
 		}
 	}
 	return true
@@ -130,7 +139,10 @@ func (s *scene) controllerKiller(t *testing.T) func(context.Context) error {
 	}
 	return func(ctx context.Context) error {
 		l := &coordinationv1.Lease{}
-		if err := s.e.quick.Get(ctx, client.ObjectKey{Namespace: manifests.Default().Namespace, Name: "kubectl-mssql-controller"}, l); err != nil {
+		if err := s.e.quick.Get(ctx, client.ObjectKey{
+			Namespace: manifests.Default().Namespace,
+			Name:      "kubectl-mssql-controller",
+		}, l); err != nil {
 			return fmt.Errorf("look which controller acts: %w", err)
 		}
 		if l.Spec.HolderIdentity == nil {

@@ -35,7 +35,9 @@ func TestSeePrometheus(t *testing.T) {
 	defer e.dropGroup(t, top)
 	first := e.waitGroup(t, scraped, "backed up", 2*time.Minute, backedUp).Status.PrimaryReplica
 	var pods corev1.PodList
-	if err := e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: scraped}); err != nil {
+	if err := e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance: scraped,
+	}); err != nil {
 		t.Fatal(err)
 	}
 	in := monitoring.Render(t)
@@ -45,14 +47,16 @@ func TestSeePrometheus(t *testing.T) {
 	p.await(t, `count(up == 1) == 5`)
 	p.await(t, restorable+`{pod="`+first+`"} > 0`)
 	e.plugin(t, 3*time.Minute, "failover", scraped, "-n", namespace, "--yes").must(t, 0)
-	primary := e.waitGroup(t, scraped, "backed up by the new primary", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return backedUp(g) && g.Status.PrimaryReplica != first
-	}).Status.PrimaryReplica
+	primary := e.waitGroup(t, scraped, "backed up by the new primary",
+		2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return backedUp(g) && g.Status.PrimaryReplica != first
+		}).Status.PrimaryReplica
 
 	t.Run("the series follow the switchover", func(t *testing.T) {
 		p.await(t, controllerMetric+`group_primary{namespace="`+namespace+`",replica="`+primary+`"}`)
 		p.await(t, `increase(`+controllerMetric+`role_changes_total{group="`+scraped+`",kind="planned"}[10m]) > 0`)
-		p.await(t, `time() - `+controllerMetric+`role_change_timestamp_seconds{group="`+scraped+`",kind="planned"} < 600`)
+		p.await(t,
+			`time() - `+controllerMetric+`role_change_timestamp_seconds{group="`+scraped+`",kind="planned"} < 600`)
 		p.await(t, restorable+`{pod="`+primary+`"} unless on () `+restorable+`{pod="`+first+`"}`)
 		p.await(t, `mssql_database_lag_seconds{pod="`+primary+`",target="`+first+`"}`)
 		p.await(t, `rate(mssql_io_operations_total{pod="`+primary+`",db="orders"}[2m]) > 0`)
@@ -72,7 +76,8 @@ func TestSeePrometheus(t *testing.T) {
 // await fails the test, and continues, unless an expression has a result within 150 s.
 func (p prometheus) await(t *testing.T, expr string) {
 	t.Helper()
-	if wait.PollUntilContextTimeout(t.Context(), time.Second, 150*time.Second, true, func(context.Context) (bool, error) { return len(p.now(t, expr)) > 0, nil }) != nil {
+	if wait.PollUntilContextTimeout(t.Context(), time.Second, 150*time.Second, true,
+		func(context.Context) (bool, error) { return len(p.now(t, expr)) > 0, nil }) != nil {
 		t.Errorf("no result for %s; targets: %v; alerts: %v", expr, p.now(t, "up"), p.now(t, "ALERTS"))
 	}
 }
@@ -86,7 +91,9 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 			continue
 		}
 		series, label := v.Selector()
-		offered := askPrometheus[[]string](t, p, "label/"+label+"/values", url.Values{"match[]": {strings.NewReplacer(one...).Replace(series)}})
+		offered := askPrometheus[[]string](t, p, "label/"+label+"/values", url.Values{
+			"match[]": {strings.NewReplacer(one...).Replace(series)},
+		})
 		for i := range offered {
 			if v.Regex != "" {
 				offered[i] = regexp.MustCompile(strings.Trim(v.Regex, "/")).ReplaceAllString(offered[i], "$1")
@@ -103,10 +110,12 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 			for i, values := range [][]string{one, all} {
 				expr := strings.NewReplacer(values...).Replace(q.Expr)
 				result := p.now(t, expr)
-				if !slices.ContainsFunc(result, func(s promSeries) bool { return s.Value[1] != "NaN" }) || (!q.Instant && len(p.sinceStart(t, expr)) == 0) {
+				if !slices.ContainsFunc(result, func(s promSeries) bool { return s.Value[1] != "NaN" }) ||
+					(!q.Instant && len(p.sinceStart(t, expr)) == 0) {
 					t.Errorf("%s has no data: %s", panel.Title, expr)
 				} else if i == 0 {
-					t.Logf("%s: %d series, such as %v %v", panel.Title, len(result), result[0].Metric, result[0].Value[1])
+					t.Logf("%s: %d series, such as %v %v",
+						panel.Title, len(result), result[0].Metric, result[0].Value[1])
 				}
 			}
 		}
@@ -115,7 +124,8 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 
 // checkRules wants no alert even to be pending, because most wait longer than the test runs.
 func (p prometheus) checkRules(t *testing.T, want int) {
-	// The controller also reports the groups of other tests. A volume is a directory of this machine, whose disk may be full.
+	// The controller also reports the groups of other tests. A volume is a directory of this machine,
+	// whose disk may be full.
 	const others = ` unless ALERTS{group!~"` + scraped + `|"} unless ALERTS{name!~"` + scraped + `.*|"}`
 	const fullDisk = ` unless (ALERTS{alertname=~"MSSQLVolumeFull|MSSQLVolumeFilling"} and on (pod, volume) mssql_volume_available_bytes < mssql_volume_size_bytes / 2)`
 	p.await(t, "absent(ALERTS"+others+fullDisk+")")
@@ -136,14 +146,17 @@ func (p prometheus) checkRules(t *testing.T, want int) {
 		}
 	}
 	own, err := download(t.Context(), p.url+"/metrics")
-	if failures := regexp.MustCompile(`(?m)^prometheus_rule_evaluation_failures_total\S* (.*)$`).FindSubmatch(own); failures == nil || string(failures[1]) != "0" {
+	if failures := regexp.MustCompile(
+		`(?m)^prometheus_rule_evaluation_failures_total\S* (.*)$`,
+	).FindSubmatch(own); failures == nil || string(failures[1]) != "0" {
 		t.Errorf("failed evaluations: %q, %v", failures, err)
 	}
 }
 
 // acceptedNames break a convention of Prometheus. They are released, or are those of sql_exporter.
 var acceptedNames = []string{
-	"mssql_server_starts_total", "mssql_batch_requests", "mssql_checkpoint_pages_sec", "mssql_deadlocks", "mssql_io_stall_seconds", "mssql_io_stall_total_seconds",
+	"mssql_server_starts_total", "mssql_batch_requests", "mssql_checkpoint_pages_sec", "mssql_deadlocks",
+	"mssql_io_stall_seconds", "mssql_io_stall_total_seconds",
 	"mssql_kill_connection_errors", "mssql_log_growths", "mssql_page_fault_count", "mssql_user_errors",
 }
 

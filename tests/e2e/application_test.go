@@ -12,18 +12,20 @@ func (e *env) moveAndLosePrimary(t *testing.T) {
 	t.Helper()
 	old := e.group(t, "demo").Status.PrimaryReplica
 	e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--yes").must(t, 0)
-	g := e.waitGroup(t, "demo", "healthy after a switchover", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.PrimaryReplica != old
-	})
+	g := e.waitGroup(t, "demo", "healthy after a switchover",
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.PrimaryReplica != old
+		})
 	old = g.Status.PrimaryReplica
 	e.deletePod(t, old, new(int64))
-	e.waitGroup(t, "demo", "healthy after the loss of the primary", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.PrimaryReplica != old
-	})
+	e.waitGroup(t, "demo", "healthy after the loss of the primary",
+		4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.PrimaryReplica != old
+		})
 }
 
-// newPassword gives the application's login another one: open connections stay, and new ones are refused until the kubelet
-// has changed the files of its Secret.
+// newPassword gives the application's login another one: open connections stay, and new ones are refused until the
+// kubelet has changed the files of its Secret.
 func (e *env) newPassword(t *testing.T, application *writer) {
 	t.Helper()
 	application.reset(t)
@@ -43,8 +45,8 @@ func (e *env) newPassword(t *testing.T, application *writer) {
 	application.waitCount(t, 50, time.Minute)
 }
 
-// pruneByMistake deletes the login's object as GitOps tools do, with all that it owns, while the application uses the login
-// and needs its Secrets. A person takes that back, and the object is applied again.
+// pruneByMistake deletes the login's object as GitOps tools do, with all that it owns, while the application uses the
+// login and needs its Secrets. A person takes that back, and the object is applied again.
 func (e *env) pruneByMistake(t *testing.T, application *writer) {
 	t.Helper()
 	kubectl := func(args ...string) {
@@ -62,7 +64,8 @@ func (e *env) pruneByMistake(t *testing.T, application *writer) {
 	kubectl("patch", "sqllogin", "web", "--type=merge", "-p", `{"spec":{"deletionPolicy":"Retain"}}`)
 	kubectl("wait", "sqllogin/web", "--timeout=50s", "--for=delete")
 	kubectl("get", "secret", "web-password", "web-connection")
-	e.plugin(t, 2*time.Minute, "login", "add", "demo", "web", "-n", namespace, "--yes", "--database", "orders", "--role", "db_datareader").must(t, 0)
+	e.plugin(t, 2*time.Minute, "login", "add", "demo", "web", "-n", namespace, "--yes", "--database", "orders",
+		"--role", "db_datareader").must(t, 0)
 	application.reset(t)
 	if r := application.waitCount(t, 50, time.Minute); len(r.Readings) == 0 {
 		t.Error("the application cannot log in any more")

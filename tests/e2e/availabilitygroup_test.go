@@ -34,8 +34,10 @@ func TestAvailabilityGroup(t *testing.T) {
 	})
 
 	step("create a group of three and wait until it is healthy", func(t *testing.T) {
-		e.plugin(t, 6*time.Minute, "create", "ag", "demo", "-n", namespace, "--replicas", "3", "--database", "orders", "--accept-eula",
-			"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "5m").must(t, 0)
+		e.plugin(t, 6*time.Minute, "create", "ag", "demo", "-n", namespace, "--replicas", "3", "--database", "orders",
+			"--accept-eula",
+			"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout",
+			"5m").must(t, 0)
 		s := e.plugin(t, 20*time.Second, "status", "demo", "-n", namespace, "--exit-code").must(t, 0)
 		if !strings.Contains(s.stdout, "Healthy") || !strings.Contains(s.stdout, "demo-2") {
 			t.Error("the status screen does not show a healthy group")
@@ -47,8 +49,20 @@ func TestAvailabilityGroup(t *testing.T) {
 	}
 
 	t.Run("sqlcmd inside the container works", func(t *testing.T) {
-		out := e.kubectl(t, "-n", namespace, "exec", "demo-0", "-c", "mssql", "--", "/bin/sh", "-c",
-			`/opt/mssql-tools18/bin/sqlcmd -S localhost -U sa -P "$(cat /etc/kubectl-mssql/sa/password)" -C -h -1 -Q "SET NOCOUNT ON; SELECT @@SERVERNAME"`).must(t, 0)
+		out := e.kubectl(
+			t,
+			"-n",
+			namespace,
+			"exec",
+			"demo-0",
+			"-c",
+			"mssql",
+			"--",
+			"/bin/sh",
+			"-c",
+			`/opt/mssql-tools18/bin/sqlcmd -S localhost -U sa -P "$(cat /etc/kubectl-mssql/sa/password)" -C -h -1 -Q "SET NOCOUNT ON; SELECT @@SERVERNAME"`,
+		).
+			must(t, 0)
 		if strings.TrimSpace(out.stdout) != "demo-0" {
 			t.Errorf("sqlcmd printed %q", out.stdout)
 		}
@@ -60,9 +74,10 @@ func TestAvailabilityGroup(t *testing.T) {
 		w.reset(t)
 		e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--to", "demo-1", "--yes").must(t, 0)
 		w.waitCount(t, 50, time.Minute)
-		g := e.waitGroup(t, "demo", "healthy with demo-0 as synchronized secondary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.PrimaryReplica == "demo-1"
-		})
+		g := e.waitGroup(t, "demo", "healthy with demo-0 as synchronized secondary",
+			3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return healthy(g) && g.Status.PrimaryReplica == "demo-1"
+			})
 		ep.finish(t)
 		r := w.check(t)
 		t.Logf("client-seen outage of the planned failover: %.1f s", r.LongestGap)
@@ -78,9 +93,10 @@ func TestAvailabilityGroup(t *testing.T) {
 	step("a deleted secondary comes back by itself", func(t *testing.T) {
 		w := e.startWriter(t, "demo", "secondary", "")
 		uid := e.deletePod(t, "demo-2", nil)
-		e.waitGroup(t, "demo", "healthy with a new demo-2", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && e.podUID(t, "demo-2") != uid
-		})
+		e.waitGroup(t, "demo", "healthy with a new demo-2",
+			4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return healthy(g) && e.podUID(t, "demo-2") != uid
+			})
 		w.waitCount(t, 20, time.Minute)
 		w.check(t)
 	})
@@ -148,15 +164,27 @@ func TestAvailabilityGroup(t *testing.T) {
 			want   string
 		}{
 			"longnamelonger": {change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: "13 characters"},
-			"noeula":         {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" }, want: "acceptEula"},
-			"lowmem":         {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") }, want: "2000Mi"},
-			"ownedkey": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Spec.MSSQLConf = map[string]string{"network.tcpport": "1"}
-			}, want: "the operator manages them"},
-			"asyncfirst": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Spec.Replicas[0].AvailabilityMode = v1alpha1.AsynchronousCommit
-				g.Spec.Replicas[0].FailoverMode = v1alpha1.FailoverManual
-			}, want: "first replica"},
+			"noeula": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" },
+				want:   "acceptEula",
+			},
+			"lowmem": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") },
+				want:   "2000Mi",
+			},
+			"ownedkey": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+					g.Spec.MSSQLConf = map[string]string{"network.tcpport": "1"}
+				},
+				want: "the operator manages them",
+			},
+			"asyncfirst": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+					g.Spec.Replicas[0].AvailabilityMode = v1alpha1.AsynchronousCommit
+					g.Spec.Replicas[0].FailoverMode = v1alpha1.FailoverManual
+				},
+				want: "first replica",
+			},
 		} {
 			g := e.bad(name)
 			tc.change(g)
@@ -169,16 +197,30 @@ func TestAvailabilityGroup(t *testing.T) {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			reason string
 		}{
-			"nosecret": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, reason: v1alpha1.ReasonSecretMissing},
-			"weak":     {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, reason: v1alpha1.ReasonWeakPassword},
-			"noimage": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Spec.Image = "no-such-image:1"
-				g.Spec.ImagePullPolicy = corev1.PullNever
-			}, reason: v1alpha1.ReasonImagePullFailed},
+			"nosecret": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+					g.Spec.SAPasswordSecretRef = secretKey("missing")
+				},
+				reason: v1alpha1.ReasonSecretMissing,
+			},
+			"weak": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") },
+				reason: v1alpha1.ReasonWeakPassword,
+			},
+			"noimage": {
+				change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+					g.Spec.Image = "no-such-image:1"
+					g.Spec.ImagePullPolicy = corev1.PullNever
+				},
+				reason: v1alpha1.ReasonImagePullFailed,
+			},
 		} {
 			t.Run(name, func(t *testing.T) {
 				if name == "weak" {
-					s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "weak"}, StringData: map[string]string{"SA_PASSWORD": "short"}}
+					s := &corev1.Secret{
+						ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "weak"},
+						StringData: map[string]string{"SA_PASSWORD": "short"},
+					}
 					if err := e.client.Create(t.Context(), s); err != nil {
 						t.Fatal(err)
 					}
@@ -190,7 +232,10 @@ func TestAvailabilityGroup(t *testing.T) {
 				}
 				e.waitGroup(t, name, "explained", 90*time.Second, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					for _, c := range g.Status.Conditions {
-						if c.Type == v1alpha1.ConditionConfigured && c.Status == metav1.ConditionFalse && c.Reason == tc.reason && c.Message != "" {
+						if c.Type == v1alpha1.ConditionConfigured &&
+							c.Status == metav1.ConditionFalse &&
+							c.Reason == tc.reason &&
+							c.Message != "" {
 							return true
 						}
 					}
@@ -234,7 +279,9 @@ func (e *env) deletePod(t *testing.T, name string, grace *int64) string {
 	if grace != nil {
 		opts = append(opts, client.GracePeriodSeconds(*grace))
 	}
-	if err := e.client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}, opts...); err != nil {
+	if err := e.client.Delete(t.Context(), &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+	}, opts...); err != nil {
 		t.Fatal(err)
 	}
 	return uid

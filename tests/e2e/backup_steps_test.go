@@ -30,7 +30,16 @@ const (
 )
 
 func backupFlags() []string {
-	return []string{"--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret", storeSecret, "--backup-log-interval", logInterval.String()}
+	return []string{
+		"--backup-store",
+		storeURL,
+		"--backup-endpoint",
+		storeEndpoint,
+		"--backup-secret",
+		storeSecret,
+		"--backup-log-interval",
+		logInterval.String(),
+	}
 }
 
 // startStore runs the S3 server, and copies its keys into the tests' namespace.
@@ -48,7 +57,10 @@ func (e *env) startStore(t *testing.T) {
 func (e *env) setStoreKey(t *testing.T, change func(string) string) {
 	t.Helper()
 	var keys corev1.Secret
-	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: storeNamespace, Name: storeSecret}, &keys); err != nil {
+	if err := e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: storeNamespace,
+		Name:      storeSecret,
+	}, &keys); err != nil {
 		t.Fatal(err)
 	}
 	keys.Data["AWS_SECRET_ACCESS_KEY"] = []byte(change(string(keys.Data["AWS_SECRET_ACCESS_KEY"])))
@@ -75,7 +87,9 @@ func (e *env) query(t *testing.T, server, database, batch string, flags ...strin
 // eventually polls until ok.
 func eventually(t *testing.T, what string, interval, timeout time.Duration, ok func() bool) {
 	t.Helper()
-	if wait.PollUntilContextTimeout(t.Context(), interval, timeout, true, func(context.Context) (bool, error) { return ok(), nil }) != nil {
+	if wait.PollUntilContextTimeout(t.Context(), interval, timeout, true, func(context.Context) (bool, error) {
+		return ok(), nil
+	}) != nil {
 		t.Fatalf("not %s after %s", what, timeout)
 	}
 }
@@ -104,7 +118,8 @@ func (r report) newest() int64 { return r.Acknowledged[len(r.Acknowledged)-1].La
 func (w *writer) rows(t *testing.T, database string) (there map[int64]bool, newest int64) {
 	t.Helper()
 	there = map[int64]bool{}
-	for _, value := range w.e.query(t, w.ag, database, fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s'", strings.TrimPrefix(w.name, "writer-"))) {
+	for _, value := range w.e.query(t, w.ag, database,
+		fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s'", strings.TrimPrefix(w.name, "writer-"))) {
 		n, err := strconv.ParseInt(value, 10, 64)
 		if err != nil {
 			t.Fatalf("row %q: %v", value, err)
@@ -136,13 +151,15 @@ func (w *writer) checkAt(t *testing.T, database string, m mark) {
 	if newest >= m.after.newest()+1 {
 		t.Errorf("%s has row %d, which was sent after %s", database, newest, m.at)
 	}
-	t.Logf("%s ends with row %d; at %s the client was between %d and %d", database, newest, m.at.Format(time.TimeOnly), m.before.newest(), m.after.newest())
+	t.Logf("%s ends with row %d; at %s the client was between %d and %d",
+		database, newest, m.at.Format(time.TimeOnly), m.before.newest(), m.after.newest())
 }
 
 // restoreBeside restores orders to the mark under another name, and compares its rows.
 func (w *writer) restoreBeside(t *testing.T, name string, m mark) {
 	t.Helper()
-	w.e.plugin(t, 3*time.Minute, "restore", w.ag, "-n", namespace, "--database", "orders", "--at", m.at.Format(time.RFC3339), "--new-name", name, "--yes").must(t, 0)
+	w.e.plugin(t, 3*time.Minute, "restore", w.ag, "-n", namespace, "--database", "orders", "--at",
+		m.at.Format(time.RFC3339), "--new-name", name, "--yes").must(t, 0)
 	w.checkAt(t, name, m)
 }
 
@@ -176,7 +193,8 @@ func (e *env) backUpAndRestore(t *testing.T, group string) {
 	e.startStore(t)
 	pod := e.podUID(t, group+"-0")
 	w := e.startWriter(t, group, "restored", "")
-	e.plugin(t, 3*time.Minute, append([]string{"backup", "configure", group, "-n", namespace, "--yes"}, backupFlags()...)...).must(t, 0)
+	e.plugin(t, 3*time.Minute,
+		append([]string{"backup", "configure", group, "-n", namespace, "--yes"}, backupFlags()...)...).must(t, 0)
 	e.waitGroup(t, group, "backed up", time.Minute, backedUp)
 	w.waitCount(t, 50, time.Minute)
 	w.restoreBeside(t, "orders_then", w.mark(t))

@@ -26,14 +26,18 @@ func TestBackups(t *testing.T) {
 	e.ensureGroup(t, top)
 	e.waitGroup(t, ledger, "backed up", 2*time.Minute, backedUp)
 
-	t.Run("a backup in progress delays no failover, and no failover breaks the chain", func(t *testing.T) { e.failOverDuringBackups(t, top) })
+	t.Run("a backup in progress delays no failover, and no failover breaks the chain", func(t *testing.T) {
+		e.failOverDuringBackups(t, top)
+	})
 	t.Run("a wrong key is one sentence, and loses nothing", e.wrongKey)
 	t.Run("a restore test proves the backups", func(t *testing.T) {
 		before := e.claims(t)
 		e.plugin(t, 6*time.Minute, "backup", "test", ledger, "-n", namespace).must(t, 0)
 		eventually(t, "without the test's instance and volume", time.Second, 2*time.Minute, func() bool {
 			var instances v1alpha1.SQLServerInstanceList
-			return e.client.List(t.Context(), &instances, client.InNamespace(namespace)) == nil && len(instances.Items) == 0 && e.claims(t) == before
+			return e.client.List(t.Context(), &instances, client.InNamespace(namespace)) == nil &&
+				len(instances.Items) == 0 &&
+				e.claims(t) == before
 		})
 	})
 	t.Run("a database is replaced by its state of a moment ago", func(t *testing.T) {
@@ -41,14 +45,16 @@ func TestBackups(t *testing.T) {
 		m := w.mark(t)
 		w.waitCount(t, 50, time.Minute)
 		e.deletePod(t, w.name, new(int64))
-		e.plugin(t, 5*time.Minute, "restore", ledger, "-n", namespace, "--database", "orders", "--at", m.at.Format(time.RFC3339), "--replace", "--confirm=orders").must(t, 0)
+		e.plugin(t, 5*time.Minute, "restore", ledger, "-n", namespace, "--database", "orders", "--at",
+			m.at.Format(time.RFC3339), "--replace", "--confirm=orders").must(t, 0)
 		w.checkAt(t, "orders", m)
 		e.waitGroup(t, ledger, "backed up", 3*time.Minute, backedUp)
 	})
 	t.Run("the group is lost in mid-write, and comes back from the store and the key", e.loseEverything)
 }
 
-// failOverDuringBackups compares the outages with and without a full backup in progress, and restores a moment of each term.
+// failOverDuringBackups compares the outages with and without a full backup in progress, and restores a
+// moment of each term.
 func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 	e.skipWithout(t, needsServerFaults, needsProcesses)
 	s := e.scene(t, top, false, false)
@@ -58,12 +64,17 @@ func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 		name string
 		do   func(primary string)
 	}{
-		{name: "switchover", do: func(string) { e.plugin(t, 3*time.Minute, "failover", ledger, "-n", namespace, "--yes").must(t, 0) }},
+		{
+			name: "switchover",
+			do:   func(string) { e.plugin(t, 3*time.Minute, "failover", ledger, "-n", namespace, "--yes").must(t, 0) },
+		},
 		{name: "crash", do: func(primary string) { s.signal(t, primary, "KILL") }},
 	} {
 		var outage [2]float64
 		for i, during := range []bool{false, true} {
-			primary, epoch := e.waitGroup(t, ledger, "backed up", 3*time.Minute, backedUp).Status.PrimaryReplica, s.authority(t).Epoch
+			primary, epoch := e.waitGroup(
+				t, ledger, "backed up", 3*time.Minute, backedUp,
+			).Status.PrimaryReplica, s.authority(t).Epoch
 			if during {
 				e.beginSlowBackup(t)
 			}
@@ -94,14 +105,16 @@ func (e *env) beginSlowBackup(t *testing.T) {
 	e.setDeviceRate(t, e.group(t, ledger).Status.PrimaryReplica, 50_000)
 	e.plugin(t, time.Minute, "backup", "create", ledger, "-n", namespace, "--wait=false").must(t, 0)
 	eventually(t, "backing up", time.Second, time.Minute, func() bool {
-		return len(e.query(t, ledger, "master", "SELECT session_id FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE'")) > 0
+		return len(e.query(t, ledger, "master",
+			"SELECT session_id FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE'")) > 0
 	})
 }
 
 // setDeviceRate limits the simulated server's backups to so many bytes a second; 0 lifts the limit.
 func (e *env) setDeviceRate(t *testing.T, replica string, rate int) {
 	t.Helper()
-	e.query(t, ledger, "master", fmt.Sprintf("EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'%d'", rate), "--replica", replica)
+	e.query(t, ledger, "master", fmt.Sprintf("EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'%d'", rate),
+		"--replica", replica)
 }
 
 // waitUnbroken waits until one window of orders holds both marks.
@@ -142,9 +155,12 @@ func (e *env) wrongKey(t *testing.T) {
 func (e *env) loseEverything(t *testing.T) {
 	e.skipWithout(t, needsProcesses)
 	const password = "Kept-across-the-loss-1"
-	e.query(t, ledger, "orders", "CREATE LOGIN clerk WITH PASSWORD = N'"+password+"'; CREATE USER clerk FOR LOGIN clerk")
+	e.query(t, ledger, "orders",
+		"CREATE LOGIN clerk WITH PASSWORD = N'"+password+"'; CREATE USER clerk FOR LOGIN clerk")
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
-	if err := os.WriteFile(keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(ledger), v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
+	if err := os.WriteFile(
+		keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(ledger), v1alpha1.RecoveryKeyPrivate), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	w := e.startWriter(t, ledger, "lost", "")
@@ -157,11 +173,17 @@ func (e *env) loseEverything(t *testing.T) {
 	archive := e.group(t, ledger).Status.Backup.Archive
 	told := e.destroy(t, w)
 
-	e.plugin(t, 8*time.Minute, append([]string{"create", "ag", ledger, "-n", namespace, "--replicas", "3", "--database", "orders", "--accept-eula", "--image", e.image,
-		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "7m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
-		"--restore-secret", storeSecret, "--restore-server", ledger, "--recovery-key-file", keyFile}, backupFlags()...)...).must(t, 0)
+	e.plugin(t, 8*time.Minute, append([]string{
+		"create", "ag", ledger, "-n", namespace, "--replicas", "3", "--database", "orders", "--accept-eula", "--image",
+		e.image,
+		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "7m", "--restore-from",
+		storeURL, "--restore-endpoint", storeEndpoint,
+		"--restore-secret", storeSecret, "--restore-server", ledger, "--recovery-key-file", keyFile,
+	},
+		backupFlags()...)...).must(t, 0)
 	g := e.waitGroup(t, ledger, "backed up", 3*time.Minute, backedUp)
-	if g.Status.Backup.Archive == archive || !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionRestored) {
+	if g.Status.Backup.Archive == archive ||
+		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionRestored) {
 		t.Errorf("archive %s after %s; conditions %v", g.Status.Backup.Archive, archive, g.Status.Conditions)
 	}
 
@@ -179,14 +201,16 @@ func (e *env) loseEverything(t *testing.T) {
 	if lost > logInterval+5*time.Second {
 		t.Errorf("more than one log interval and its upload is lost")
 	}
-	same := e.query(t, ledger, "orders", "SELECT PWDCOMPARE(N'"+password+"', l.password_hash) AS same FROM sys.sql_logins AS l JOIN sys.database_principals AS u ON u.sid = l.sid WHERE l.name = N'clerk'")
+	same := e.query(t, ledger, "orders",
+		"SELECT PWDCOMPARE(N'"+password+"', l.password_hash) AS same FROM sys.sql_logins AS l JOIN "+
+			"sys.database_principals AS u ON u.sid = l.sid WHERE l.name = N'clerk'")
 	if len(same) != 1 || same[0] != "1" {
 		t.Errorf("the login with its SID and password: %v", same)
 	}
 }
 
-// destroy ends all servers of the group without a last backup, and deletes its objects, volumes and Secrets. It returns what the
-// writer had been told by then.
+// destroy ends all servers of the group without a last backup, and deletes its objects, volumes and Secrets. It returns
+// what the writer had been told by then.
 func (e *env) destroy(t *testing.T, w *writer) report {
 	t.Helper()
 	g := e.group(t, w.ag)
@@ -206,7 +230,8 @@ func (e *env) destroy(t *testing.T, w *writer) report {
 	own := v1alpha1.LabelInstance + "=" + w.ag
 	e.kubectl(t, "-n", namespace, "delete", "pods", "-l", own, "--force", "--grace-period=0").must(t, 0)
 	e.kubectl(t, "-n", namespace, "delete", "pvc,secrets,configmaps,leases", "-l", own).must(t, 0)
-	e.kubectl(t, "-n", namespace, "delete", "secrets", v1alpha1.RecoverySecretName(w.ag), v1alpha1.DefaultSAPasswordSecretName(w.ag), "--ignore-not-found").must(t, 0)
+	e.kubectl(t, "-n", namespace, "delete", "secrets", v1alpha1.RecoverySecretName(w.ag),
+		v1alpha1.DefaultSAPasswordSecretName(w.ag), "--ignore-not-found").must(t, 0)
 	if gone := before - e.claims(t); gone != len(g.Spec.Replicas) {
 		t.Fatalf("%d volumes were deleted", gone)
 	}

@@ -62,7 +62,8 @@ func TestChanges(t *testing.T) {
 			begin := time.Now()
 			outcome := "FAILED"
 			defer func() {
-				table = append(table, fmt.Sprintf("%-75s %s (%s)", c.name, outcome, time.Since(begin).Round(time.Second)))
+				table = append(table,
+					fmt.Sprintf("%-75s %s (%s)", c.name, outcome, time.Since(begin).Round(time.Second)))
 			}()
 			outcome = e.runChange(t, c)
 		})
@@ -71,124 +72,211 @@ func TestChanges(t *testing.T) {
 
 func changeCases() []changeCase {
 	return []changeCase{
-		{name: "a secondary is fenced and comes back", quiet: true, change: func(t *testing.T, c *changeScene) {
-			c.fence(t, c.secondaries[1])
-			c.unfence(t, c.secondaries[1])
-		}},
-		{name: "a secondary is fenced and the operator is killed in the middle", needs: []need{needsProcesses}, quiet: true, change: func(t *testing.T, c *changeScene) {
-			done := c.background("fence", "on", c.group, c.secondaries[1], "-n", namespace)
-			c.e.waitGroup(t, c.group, "ordered", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-				return g.Annotations[v1alpha1.AnnotationFenced] != ""
-			})
-			c.killController(t)
-			done(t).must(t, 0)
-			c.unfence(t, c.secondaries[1])
-		}},
-		{name: "the primary is fenced: it moves first", moves: true, change: func(t *testing.T, c *changeScene) {
-			r := c.e.plugin(t, time.Minute, "fence", "on", c.group, c.primary, "-n", namespace)
-			r.must(t, 5)
-			c.fence(t, c.primary, "--yes")
-			c.unfence(t, c.primary)
-		}},
-		{name: "the primary is fenced and the operator is killed in the middle", needs: []need{needsProcesses}, moves: true, change: func(t *testing.T, c *changeScene) {
-			done := c.background("fence", "on", c.group, c.primary, "-n", namespace, "--yes")
-			c.waitOperation(t)
-			c.killController(t)
-			done(t).must(t, 0)
-			c.unfence(t, c.primary)
-		}},
-		{name: "volumes grow under load", needs: []need{needsVolumeDriver}, quiet: true, change: func(t *testing.T, c *changeScene) {
-			size := c.largerSize(t)
-			c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--dry-run=server").must(t, 0)
-			c.e.plugin(t, 5*time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--yes", "--timeout", "4m").must(t, 0)
-			c.grown(t, size)
-			c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--yes").must(t, 0)
-			c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--storage", "1Gi", "--yes").must(t, 4)
-		}},
-		{name: "volumes grow and the operator is killed in the middle", needs: []need{needsVolumeDriver, needsProcesses}, quiet: true, change: func(t *testing.T, c *changeScene) {
-			size := c.largerSize(t)
-			done := c.background("resize", c.group, "-n", namespace, "--storage", size, "--yes", "--timeout", "4m")
-			c.e.waitGroup(t, c.group, "growing", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-				return g.Spec.Storage.DataVolumeSize.Cmp(resource.MustParse(size)) == 0
-			})
-			c.killController(t)
-			done(t).must(t, 0)
-			c.grown(t, size)
-		}},
-		{name: "other memory: a rolling change with one switchover", moves: true, change: func(t *testing.T, c *changeScene) {
-			memory := c.otherMemory(t)
-			c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--memory", memory, "--dry-run").must(t, 0)
-			c.e.plugin(t, 9*time.Minute, "resize", c.group, "-n", namespace, "--memory", memory, "--yes", "--timeout", "8m").must(t, 0)
-			c.renewed(t, memory)
-		}},
-		{name: "other memory and the operator is killed in the middle", needs: []need{needsProcesses}, moves: true, change: func(t *testing.T, c *changeScene) {
-			memory := c.otherMemory(t)
-			done := c.background("resize", c.group, "-n", namespace, "--memory", memory, "--yes", "--timeout", "8m")
-			c.oneIsNew(t)
-			c.killController(t)
-			done(t).must(t, 0)
-			c.renewed(t, memory)
-		}},
-		{name: "a restart of all", moves: true, change: func(t *testing.T, c *changeScene) {
-			c.e.plugin(t, 9*time.Minute, "restart", c.group, "-n", namespace, "--yes", "--timeout", "8m", "--reason", "a test").must(t, 0)
-			c.renewed(t, "")
-		}},
-		{name: "a restart of all and the operator is killed in the middle", needs: []need{needsProcesses}, moves: true, change: func(t *testing.T, c *changeScene) {
-			done := c.background("restart", c.group, "-n", namespace, "--yes", "--timeout", "8m")
-			c.oneIsNew(t)
-			c.killController(t)
-			done(t).must(t, 0)
-			c.renewed(t, "")
-		}},
-		{name: "a restart of one secondary", quiet: true, change: func(t *testing.T, c *changeScene) {
-			c.e.plugin(t, 5*time.Minute, "restart", c.group, c.secondaries[0], "-n", namespace, "--timeout", "4m").must(t, 0)
-			if c.e.podUID(t, c.secondaries[0]) == c.pods[c.secondaries[0]] {
-				t.Error("its pod is the same")
-			}
-		}},
-		{name: "a move without an operator", moves: true, change: func(t *testing.T, c *changeScene) {
-			target := c.secondaries[0]
-			c.e.plugin(t, time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--yes").must(t, 4)
-			c.scaleOperator(t, 0)
-			c.e.plugin(t, 4*time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--dry-run").must(t, 0)
-			c.e.plugin(t, 4*time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--yes", "--timeout", "3m").must(t, 0)
-			if a := c.authority(t); a.Holder.Replica != target || a.Operation != nil {
-				t.Errorf("the Lease: %+v", a)
-			}
-			c.scaleOperator(t, 2)
-		}},
-		{name: "the primary's node dies while no operator runs", needs: []need{needsNodeFaults}, moves: true, long: true, change: func(t *testing.T, c *changeScene) {
-			c.scaleOperator(t, 0)
-			c.breakNode(t, c.node[c.primary], cluster.Faults.Kill, cluster.Faults.Start)
-			// The full wait: a silent node proves nothing.
-			c.e.plugin(t, 4*time.Minute, "failover", c.group, "-n", namespace, "--direct", "--yes", "--timeout", "3m").must(t, 0)
-			c.client.waitCount(t, 20, time.Minute)
-			c.mend(t, c.node[c.primary])
-			c.scaleOperator(t, 2)
-		}},
-		{name: "a move without an operator, interrupted, is finished by the operator", change: func(t *testing.T, c *changeScene) {
-			c.scaleOperator(t, 0)
-			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-			defer cancel()
-			cmd := exec.CommandContext(ctx, filepath.Join(c.e.bin, "kubectl-mssql"), "failover", c.group, "-n", namespace, "--to", c.secondaries[0], "--direct", "--yes")
-			cmd.Env = c.e.environ()
-			var errOut bytes.Buffer
-			cmd.Stderr = &errOut
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
-			c.waitAuthority(t, "operation", 2*time.Minute, func(a ag.Authority) bool { return a.Operation != nil })
-			if err := cmd.Process.Signal(os.Interrupt); err != nil {
-				t.Fatal(err)
-			}
-			_ = cmd.Wait() // its exit code is looked at below
-			t.Logf("exit %d\n%s", cmd.ProcessState.ExitCode(), errOut.String())
-			if code := cmd.ProcessState.ExitCode(); code != 130 || !strings.Contains(errOut.String(), "to finish it") {
-				t.Errorf("exit code %d, want 130 and how to go on", code)
-			}
-			c.scaleOperator(t, 2)
-			c.waitAuthority(t, "no operation", 3*time.Minute, func(a ag.Authority) bool { return a.Operation == nil })
-		}},
+		{
+			name:  "a secondary is fenced and comes back",
+			quiet: true,
+			change: func(t *testing.T, c *changeScene) {
+				c.fence(t, c.secondaries[1])
+				c.unfence(t, c.secondaries[1])
+			},
+		},
+		{
+			name:  "a secondary is fenced and the operator is killed in the middle",
+			needs: []need{needsProcesses},
+			quiet: true,
+			change: func(t *testing.T, c *changeScene) {
+				done := c.background("fence", "on", c.group, c.secondaries[1], "-n", namespace)
+				c.e.waitGroup(t, c.group, "ordered", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+					return g.Annotations[v1alpha1.AnnotationFenced] != ""
+				})
+				c.killController(t)
+				done(t).must(t, 0)
+				c.unfence(t, c.secondaries[1])
+			},
+		},
+		{
+			name:  "the primary is fenced: it moves first",
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				r := c.e.plugin(t, time.Minute, "fence", "on", c.group, c.primary, "-n", namespace)
+				r.must(t, 5)
+				c.fence(t, c.primary, "--yes")
+				c.unfence(t, c.primary)
+			},
+		},
+		{
+			name:  "the primary is fenced and the operator is killed in the middle",
+			needs: []need{needsProcesses},
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				done := c.background("fence", "on", c.group, c.primary, "-n", namespace, "--yes")
+				c.waitOperation(t)
+				c.killController(t)
+				done(t).must(t, 0)
+				c.unfence(t, c.primary)
+			},
+		},
+		{
+			name:  "volumes grow under load",
+			needs: []need{needsVolumeDriver},
+			quiet: true,
+			change: func(t *testing.T, c *changeScene) {
+				size := c.largerSize(t)
+				c.e.plugin(
+					t, time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--dry-run=server",
+				).must(t, 0)
+				c.e.plugin(
+					t, 5*time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--yes", "--timeout", "4m",
+				).must(t, 0)
+				c.grown(t, size)
+				c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--storage", size, "--yes").must(t, 0)
+				c.e.plugin(t, time.Minute, "resize", c.group, "-n", namespace, "--storage", "1Gi", "--yes").must(t, 4)
+			},
+		},
+		{
+			name:  "volumes grow and the operator is killed in the middle",
+			needs: []need{needsVolumeDriver, needsProcesses},
+			quiet: true,
+			change: func(t *testing.T, c *changeScene) {
+				size := c.largerSize(t)
+				done := c.background("resize", c.group, "-n", namespace, "--storage", size, "--yes", "--timeout", "4m")
+				c.e.waitGroup(t, c.group, "growing", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+					return g.Spec.Storage.DataVolumeSize.Cmp(resource.MustParse(size)) == 0
+				})
+				c.killController(t)
+				done(t).must(t, 0)
+				c.grown(t, size)
+			},
+		},
+		{
+			name:  "other memory: a rolling change with one switchover",
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				memory := c.otherMemory(t)
+				c.e.plugin(
+					t, time.Minute, "resize", c.group, "-n", namespace, "--memory", memory, "--dry-run",
+				).must(t, 0)
+				c.e.plugin(
+					t, 9*time.Minute, "resize", c.group, "-n", namespace, "--memory", memory, "--yes", "--timeout",
+					"8m",
+				).must(t, 0)
+				c.renewed(t, memory)
+			},
+		},
+		{
+			name:  "other memory and the operator is killed in the middle",
+			needs: []need{needsProcesses},
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				memory := c.otherMemory(t)
+				done := c.background("resize", c.group, "-n", namespace, "--memory", memory, "--yes", "--timeout", "8m")
+				c.oneIsNew(t)
+				c.killController(t)
+				done(t).must(t, 0)
+				c.renewed(t, memory)
+			},
+		},
+		{
+			name:  "a restart of all",
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				c.e.plugin(t, 9*time.Minute, "restart", c.group, "-n", namespace, "--yes", "--timeout", "8m",
+					"--reason",
+					"a test").must(t, 0)
+				c.renewed(t, "")
+			},
+		},
+		{
+			name:  "a restart of all and the operator is killed in the middle",
+			needs: []need{needsProcesses},
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				done := c.background("restart", c.group, "-n", namespace, "--yes", "--timeout", "8m")
+				c.oneIsNew(t)
+				c.killController(t)
+				done(t).must(t, 0)
+				c.renewed(t, "")
+			},
+		},
+		{
+			name:  "a restart of one secondary",
+			quiet: true,
+			change: func(t *testing.T, c *changeScene) {
+				c.e.plugin(
+					t, 5*time.Minute, "restart", c.group, c.secondaries[0], "-n", namespace, "--timeout", "4m",
+				).must(t, 0)
+				if c.e.podUID(t, c.secondaries[0]) == c.pods[c.secondaries[0]] {
+					t.Error("its pod is the same")
+				}
+			},
+		},
+		{
+			name:  "a move without an operator",
+			moves: true,
+			change: func(t *testing.T, c *changeScene) {
+				target := c.secondaries[0]
+				c.e.plugin(
+					t, time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--yes",
+				).must(t, 4)
+				c.scaleOperator(t, 0)
+				c.e.plugin(
+					t, 4*time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--dry-run",
+				).must(t, 0)
+				c.e.plugin(t, 4*time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--yes",
+					"--timeout", "3m").must(t, 0)
+				if a := c.authority(t); a.Holder.Replica != target || a.Operation != nil {
+					t.Errorf("the Lease: %+v", a)
+				}
+				c.scaleOperator(t, 2)
+			},
+		},
+		{
+			name:  "the primary's node dies while no operator runs",
+			needs: []need{needsNodeFaults},
+			moves: true,
+			long:  true,
+			change: func(t *testing.T, c *changeScene) {
+				c.scaleOperator(t, 0)
+				c.breakNode(t, c.node[c.primary], cluster.Faults.Kill, cluster.Faults.Start)
+				// The full wait: a silent node proves nothing.
+				c.e.plugin(
+					t, 4*time.Minute, "failover", c.group, "-n", namespace, "--direct", "--yes", "--timeout", "3m",
+				).must(t, 0)
+				c.client.waitCount(t, 20, time.Minute)
+				c.mend(t, c.node[c.primary])
+				c.scaleOperator(t, 2)
+			},
+		},
+		{
+			name: "a move without an operator, interrupted, is finished by the operator",
+			change: func(t *testing.T, c *changeScene) {
+				c.scaleOperator(t, 0)
+				ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+				defer cancel()
+				cmd := exec.CommandContext(ctx, filepath.Join(c.e.bin, "kubectl-mssql"), "failover", c.group, "-n",
+					namespace, "--to", c.secondaries[0], "--direct", "--yes")
+				cmd.Env = c.e.environ()
+				var errOut bytes.Buffer
+				cmd.Stderr = &errOut
+				if err := cmd.Start(); err != nil {
+					t.Fatal(err)
+				}
+				c.waitAuthority(t, "operation", 2*time.Minute, func(a ag.Authority) bool { return a.Operation != nil })
+				if err := cmd.Process.Signal(os.Interrupt); err != nil {
+					t.Fatal(err)
+				}
+				_ = cmd.Wait() // its exit code is looked at below
+				t.Logf("exit %d\n%s", cmd.ProcessState.ExitCode(), errOut.String())
+				if code := cmd.ProcessState.ExitCode(); code != 130 ||
+					!strings.Contains(errOut.String(), "to finish it") {
+					t.Errorf("exit code %d, want 130 and how to go on", code)
+				}
+				c.scaleOperator(t, 2)
+				c.waitAuthority(t, "no operation", 3*time.Minute, func(a ag.Authority) bool {
+					return a.Operation == nil
+				})
+			},
+		},
 	}
 }
 
@@ -211,7 +299,8 @@ func (e *env) runChange(t *testing.T, c changeCase) string {
 	moved := s.authority(t).Epoch - s.epoch
 	switch {
 	case c.quiet && (moved != 0 || len(after.Unknown) != len(before.Unknown) || after.LastError != before.LastError):
-		t.Errorf("%d role changes, %d rows without an answer, last error %q", moved, len(after.Unknown)-len(before.Unknown), after.LastError)
+		t.Errorf("%d role changes, %d rows without an answer, last error %q",
+			moved, len(after.Unknown)-len(before.Unknown), after.LastError)
 	case c.moves && moved != 1:
 		t.Errorf("the primary moved %d times, want once", moved)
 	}
@@ -223,16 +312,25 @@ func (e *env) runChange(t *testing.T, c changeCase) string {
 
 func (c *changeScene) fence(t *testing.T, replicaName string, flags ...string) {
 	t.Helper()
-	c.e.plugin(t, 3*time.Minute, append([]string{"fence", "on", c.group, replicaName, "-n", namespace, "--reason", "a test"}, flags...)...).must(t, 0)
+	c.e.plugin(t, 3*time.Minute, append([]string{
+		"fence", "on", c.group, replicaName, "-n", namespace, "--reason", "a test",
+	}, flags...)...).must(t, 0)
 	g := c.e.group(t, c.group)
 	r := replica(g, replicaName)
-	if !r.Fenced || r.Fence == nil || r.Fence.Reason != "a test" || r.Ready || r.FailoverReady || !strings.Contains(r.FailoverRefusal, "R12: it is fenced") {
+	if !r.Fenced ||
+		r.Fence == nil ||
+		r.Fence.Reason != "a test" ||
+		r.Ready ||
+		r.FailoverReady ||
+		!strings.Contains(r.FailoverRefusal, "R12: it is fenced") {
 		t.Errorf("the status of the fenced replica: %+v", r)
 	}
 	if g.Status.PrimaryReplica == replicaName {
 		t.Error("a fenced replica is primary")
 	}
-	if list := c.e.plugin(t, time.Minute, "fence", "list", "-n", namespace); !strings.Contains(list.stdout, replicaName) {
+	if list := c.e.plugin(
+		t, time.Minute, "fence", "list", "-n", namespace,
+	); !strings.Contains(list.stdout, replicaName) {
 		t.Error("it is not listed")
 	}
 	c.e.plugin(t, time.Minute, "fence", "on", c.group, replicaName, "-n", namespace).must(t, 0)
@@ -260,7 +358,10 @@ func (c *changeScene) background(args ...string) func(t *testing.T) result {
 		if err == nil {
 			_ = cmd.Wait() // the exit code says it
 		}
-		ch <- ended{r: result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()}, err: err}
+		ch <- ended{
+			r:   result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()},
+			err: err,
+		}
 	}()
 	return func(t *testing.T) result {
 		t.Helper()
@@ -312,7 +413,10 @@ func (c *changeScene) grown(t *testing.T, size string) {
 	want := resource.MustParse(size)
 	for name, uid := range c.pods {
 		var claim corev1.PersistentVolumeClaim
-		if err := c.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "data-" + name}, &claim); err != nil {
+		if err := c.e.client.Get(t.Context(), client.ObjectKey{
+			Namespace: namespace,
+			Name:      "data-" + name,
+		}, &claim); err != nil {
 			t.Fatal(err)
 		}
 		if have := claim.Status.Capacity[corev1.ResourceStorage]; have.Cmp(want) < 0 {
@@ -328,7 +432,8 @@ func (c *changeScene) grown(t *testing.T, size string) {
 func (c *changeScene) renewed(t *testing.T, memory string) {
 	t.Helper()
 	g := c.e.group(t, c.group)
-	if cond := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange); cond == nil || cond.Status != metav1.ConditionFalse {
+	if cond := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange); cond == nil ||
+		cond.Status != metav1.ConditionFalse {
 		t.Errorf("the rolling change is not over: %+v", cond)
 	}
 	for name, uid := range c.pods {
@@ -342,10 +447,14 @@ func (c *changeScene) renewed(t *testing.T, memory string) {
 		if memory == "" {
 			continue
 		}
-		if have := p.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory]; have.Cmp(resource.MustParse(memory)) != 0 {
+		if have := p.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory]; have.Cmp(
+			resource.MustParse(memory),
+		) != 0 {
 			t.Errorf("%s has %s of memory", name, have.String())
 		}
-		conf := c.e.kubectl(t, "-n", namespace, "exec", name, "-c", "mssql", "--", "/bin/sh", "-c", "cat /var/opt/mssql/mssql.conf")
+		conf := c.e.kubectl(
+			t, "-n", namespace, "exec", name, "-c", "mssql", "--", "/bin/sh", "-c", "cat /var/opt/mssql/mssql.conf",
+		)
 		if want := fmt.Sprintf("memorylimitmb = %d", g.Spec.MemoryLimitMB()); !strings.Contains(conf.stdout, want) {
 			t.Errorf("mssql.conf of %s has no %q", name, want)
 		}
@@ -358,7 +467,9 @@ func (c *changeScene) scaleOperator(t *testing.T, n int32) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
 	var list appsv1.DeploymentList
-	if err := c.e.client.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil || len(list.Items) == 0 {
+	if err := c.e.client.List(ctx, &list, client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err != nil || len(list.Items) == 0 {
 		t.Errorf("find the operator: %d, %v", len(list.Items), err)
 		return
 	}

@@ -24,16 +24,25 @@ const judged = "judged"
 // TestOptionsConditions compares kubectl wait, Flux and Argo CD with the verb status.
 func TestOptionsConditions(t *testing.T) {
 	e := suite(t, "options")
-	manifest := e.plugin(t, time.Minute, "create", "ag", judged, "-n", namespace, "--replicas", "2", "--database", "orders", "--accept-eula", "--image", e.image,
-		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--dry-run=client", "-o", "yaml").must(t, 0).stdout
+	manifest := e.plugin(t, time.Minute, "create", "ag", judged, "-n", namespace, "--replicas", "2", "--database",
+		"orders", "--accept-eula", "--image", e.image,
+		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--dry-run=client", "-o",
+		"yaml").must(t, 0).stdout
 	group := e.createUnseen(t, manifest)
 	t.Cleanup(func() {
-		e.dropWithVolumes(t, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: judged}})
+		e.dropWithVolumes(t, &v1alpha1.SQLServerAvailabilityGroup{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: judged},
+		})
 	})
-	database := e.createUnseen(t, `{apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerDatabase, metadata: {name: judged}, spec: {serverRef: {name: judged}}}`)
+	database := e.createUnseen(
+		t,
+		`{apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerDatabase, metadata: {name: judged}, spec: {serverRef: {name: judged}}}`,
+	)
 	t.Cleanup(func() { e.dropDeclared(database) })
 	fence := func(t *testing.T, list string) {
-		e.kubectl(t, "annotate", "sqlag", judged, "-n", namespace, "--overwrite", v1alpha1.AnnotationFenced+"="+list).must(t, 0)
+		e.kubectl(
+			t, "annotate", "sqlag", judged, "-n", namespace, "--overwrite", v1alpha1.AnnotationFenced+"="+list,
+		).must(t, 0)
 	}
 
 	t.Run("starting", func(t *testing.T) {
@@ -137,18 +146,24 @@ func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string,
 		out := e.plugin(t, time.Minute, "status", judged, "-n", namespace, "-o", "json").stdout
 		return json.Unmarshal([]byte(out), &shown) == nil && slices.Contains(phases, shown.Phase)
 	}
-	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 2*time.Minute, true, func(context.Context) (bool, error) {
-		if !slices.Contains(phases, e.reread(t, group)) || !inPhase() {
-			return false, nil
-		}
-		met := slices.DeleteFunc([]string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded}, func(condition string) bool {
-			return e.kubectl(t, "wait", "sqlag", judged, "-n", namespace, "--for=condition="+condition, "--timeout=0").code != 0
+	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 2*time.Minute, true,
+		func(context.Context) (bool, error) {
+			if !slices.Contains(phases, e.reread(t, group)) || !inPhase() {
+				return false, nil
+			}
+			met := slices.DeleteFunc([]string{
+				v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded,
+			}, func(condition string) bool {
+				return e.kubectl(
+					t, "wait", "sqlag", judged, "-n", namespace, "--for=condition="+condition, "--timeout=0",
+				).code != 0
+			})
+			got = strings.Join(met, " ") + " | " + toolsOn(t, group)
+			t.Logf("%s: %s", shown.Phase, got)
+			return got == want, nil
 		})
-		got = strings.Join(met, " ") + " | " + toolsOn(t, group)
-		t.Logf("%s: %s", shown.Phase, got)
-		return got == want, nil
-	})
 	if err != nil {
-		t.Errorf("status says %s and the tools %q, want %v and %q: %v", shown.Phase, got, phases, want, group.Object["status"])
+		t.Errorf("status says %s and the tools %q, want %v and %q: %v",
+			shown.Phase, got, phases, want, group.Object["status"])
 	}
 }

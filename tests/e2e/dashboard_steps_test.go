@@ -57,7 +57,8 @@ func (e *env) openDashboard(t *testing.T, name string) *dashboard {
 	d.group, _, _ = strings.Cut(d.address, "?")
 	d.tab.Open(t, d.address)
 	d.tab.WaitText(t, "#verdict", "Healthy")
-	t.Logf("FIGURE from the command to the address %s, to the first picture %s", printed.Round(time.Millisecond), time.Since(began).Round(time.Millisecond))
+	t.Logf("FIGURE from the command to the address %s, to the first picture %s",
+		printed.Round(time.Millisecond), time.Since(began).Round(time.Millisecond))
 	return d
 }
 
@@ -76,7 +77,8 @@ func (d *dashboard) inspectAll(t *testing.T, state string) {
 	}
 }
 
-// cost logs what the plugin uses with each of two pages open for KUBECTL_MSSQL_PAGE_OPEN. Meanwhile the plots get their points.
+// cost logs what the plugin uses with each of two pages open for KUBECTL_MSSQL_PAGE_OPEN. Meanwhile the
+// plots get their points.
 func (d *dashboard) cost(t *testing.T) {
 	length, err := time.ParseDuration(cmp.Or(os.Getenv("KUBECTL_MSSQL_PAGE_OPEN"), "20s"))
 	if err != nil {
@@ -93,12 +95,17 @@ func (d *dashboard) cost(t *testing.T) {
 		}
 		after, _ := d.use(t)
 		share := 100 * float64(after-before) / float64(length)
-		t.Logf("FIGURE page %s open for %s: %.1f%% of a core; resident memory at each quarter: %s", cmp.Or(slug, "group"), length, share, strings.Join(resident, ", "))
+		t.Logf("FIGURE page %s open for %s: %.1f%% of a core; resident memory at each quarter: %s",
+			cmp.Or(slug, "group"), length, share, strings.Join(resident, ", "))
 	}
 	primary, _ := d.roles(t)
-	for _, plot := range []string{"mssql_batch_requests", "mssql_connections", "mssql_log_used_bytes", "mssql_volume_size_bytesdata", "mssql_database_lag_seconds",
-		"mssql_database_send_queue_bytes", "mssql_database_redo_queue_bytes"} {
-		if !d.tab.Until(90*time.Second, browser.Has("#"+plot, primary+" · primary")+" && !"+browser.Has("#"+plot, "unknown")+" && !"+browser.Has("#"+plot, "measuring")) {
+	for _, plot := range []string{
+		"mssql_batch_requests", "mssql_connections", "mssql_log_used_bytes", "mssql_volume_size_bytesdata",
+		"mssql_database_lag_seconds",
+		"mssql_database_send_queue_bytes", "mssql_database_redo_queue_bytes",
+	} {
+		if !d.tab.Until(90*time.Second, browser.Has("#"+plot, primary+" · primary")+" && !"+
+			browser.Has("#"+plot, "unknown")+" && !"+browser.Has("#"+plot, "measuring")) {
 			t.Fatalf("the plot %s shows %s", plot, d.tab.Text(t, "#unseen, #"+plot))
 		}
 	}
@@ -116,5 +123,6 @@ func (d *dashboard) use(t *testing.T) (time.Duration, string) {
 		v, _ := strconv.Atoi(strings.Fields(string(stat))[n-1])
 		return v
 	}
-	return time.Duration(field(14)+field(15)) * 10 * time.Millisecond, fmt.Sprintf("%.1f MiB", float64(field(24)*os.Getpagesize())/(1<<20))
+	return time.Duration(field(14)+field(15)) * 10 * time.Millisecond, fmt.Sprintf("%.1f MiB",
+		float64(field(24)*os.Getpagesize())/(1<<20))
 }

@@ -55,7 +55,8 @@ func TestDeploy(t *testing.T) {
 
 	step("the plugin is built", func(t *testing.T) {
 		u.sh(t, readme[0]).must(t, 0)
-		u.sh(t, "make deploy").says(t, "need a registry", "make deploy REGISTRY=") // which also compiles the program that deploys
+		// which also compiles the program that deploys
+		u.sh(t, "make deploy").says(t, "need a registry", "make deploy REGISTRY=")
 	})
 	step("a wrong registry and a wrong password", func(t *testing.T) {
 		u.quickly(t, "make deploy REGISTRY="+closed).says(t, "cannot reach the registry", "check REGISTRY")
@@ -64,19 +65,26 @@ func TestDeploy(t *testing.T) {
 		u.login(t, registryPassword)
 	})
 	step("a missing pull Secret", func(t *testing.T) {
-		first := u.sh(t, "make deploy REGISTRY="+u.registry+"/team").says(t, "cannot pull the image", "PULL_SECRET=registry")
+		first := u.sh(t,
+			"make deploy REGISTRY="+u.registry+"/team").says(t, "cannot pull the image", "PULL_SECRET=registry")
 		pushed := regexp.MustCompile(`pushed (\S+)`).FindStringSubmatch(first.stderr)
 		if pushed == nil {
 			t.Fatal("nothing was pushed")
 		}
-		u.quickly(t, "kubectl mssql upgrade --image "+pushed[1]).says(t, "the registry answers: 401 Unauthorized", "--image-pull-secret")
-		u.quickly(t, "kubectl mssql upgrade --image-pull-secret registry --image "+pushed[1]).says(t, "cannot pull the image", "Secret registry in namespace mssql-system is missing")
+		u.quickly(t, "kubectl mssql upgrade --image "+pushed[1]).says(t, "the registry answers: 401 Unauthorized",
+			"--image-pull-secret")
+		u.quickly(t,
+			"kubectl mssql upgrade --image-pull-secret registry --image "+pushed[1]).says(t, "cannot pull the image",
+			"Secret registry in namespace mssql-system is missing")
 		u.quickly(t, "kubectl mssql install --registry "+closed).says(t, "connection refused", "make deploy REGISTRY=")
 	})
 	step("deploy, and a second time changes nothing", func(t *testing.T) {
 		u.sh(t, readme[deploy]).must(t, 0)
 		again := u.sh(t, readme[deploy]).must(t, 0)
-		if strings.Count(again.stderr, "unchanged: ") != 2 || strings.Contains(again.stderr, "stored") || strings.Contains(again.stderr, "it is kept") || regexp.MustCompile(`(?m) (created|configured)$`).MatchString(again.stdout) {
+		if strings.Count(again.stderr, "unchanged: ") != 2 ||
+			strings.Contains(again.stderr, "stored") ||
+			strings.Contains(again.stderr, "it is kept") ||
+			regexp.MustCompile(`(?m) (created|configured)$`).MatchString(again.stdout) {
 			t.Error("the second run has changed something")
 		}
 	})
@@ -85,19 +93,26 @@ func TestDeploy(t *testing.T) {
 		u.sh(t, `kubectl mssql sql demo -d orders -Q "CREATE TABLE t (n int); INSERT t VALUES (4711)"`).must(t, 0)
 		u.sh(t, "kubectl mssql failover demo --to demo-1 --yes").must(t, 0)
 		u.readRow(t)
-		if screen := u.sh(t, "kubectl mssql status demo").stdout; !strings.Contains(screen, "operator "+version.Get().Version+" ") {
+		if screen := u.sh(t, "kubectl mssql status demo").stdout; !strings.Contains(screen,
+			"operator "+version.Get().Version+" ") {
 			t.Error("status does not show the version of an operator that runs by digest")
 		}
 	})
 	step("create names an image that cannot be pulled, and its hint helps", func(t *testing.T) {
-		r := u.quickly(t, "kubectl mssql create instance typo --accept-eula --cpu 10m --storage 1Gi --image-pull-secret registry --image "+u.registry+"/team/server:1").
+		r := u.quickly(t,
+			"kubectl mssql create instance typo --accept-eula --cpu 10m --storage 1Gi --image-pull-secret "+
+				"registry --image "+u.registry+"/team/server:1").
 			says(t, "the registry answers: not found", "--image")
-		u.sh(t, strings.Replace(r.stderr[strings.LastIndex(r.stderr, "kubectl -n"):], "IMAGE", create.ServerImage, 1)).must(t, 0)
+		u.sh(t, strings.Replace(
+			r.stderr[strings.LastIndex(r.stderr, "kubectl -n"):], "IMAGE", create.ServerImage, 1,
+		)).must(t, 0)
 		u.sh(t, "kubectl mssql status typo -w --until=healthy --timeout 3m").must(t, 0)
 	})
 	step("a group that lacks the pull Secret is named, with a command that helps", func(t *testing.T) {
 		u.sh(t, `kubectl patch sqlag demo --type merge -p '{"spec":{"imagePullSecrets":null}}'`).must(t, 0)
-		command := regexp.MustCompile(`sqlag/demo in namespace default names no pull Secret.*: (kubectl .*)`).FindStringSubmatch(u.sh(t, readme[deploy]).must(t, 0).stderr)
+		command := regexp.MustCompile(
+			`sqlag/demo in namespace default names no pull Secret.*: (kubectl .*)`,
+		).FindStringSubmatch(u.sh(t, readme[deploy]).must(t, 0).stderr)
 		if command == nil {
 			t.Fatal("no warning")
 		}
@@ -107,14 +122,21 @@ func TestDeploy(t *testing.T) {
 		const pods = `kubectl get pods -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}'`
 		const operator = `kubectl -n mssql-system get deployment kubectl-mssql-controller -o jsonpath='{..image}'`
 		before, old := u.sh(t, pods).must(t, 0).stdout, u.sh(t, operator).must(t, 0).stdout
-		u.sh(t, `printf 'package main\n\nimport "os"\n\nfunc init() { os.Getenv("CHANGED") }\n' >cmd/kubectl-mssql/changed.go`).must(t, 0)
+		u.sh(
+			t,
+			`printf 'package main\n\nimport "os"\n\nfunc init() { os.Getenv("CHANGED") }\n' >cmd/kubectl-mssql/changed.go`,
+		).
+			must(t, 0)
 		u.sh(t, readme[deploy]).must(t, 0)
 		if u.sh(t, operator).must(t, 0).stdout == old {
 			t.Error("the operator has the same image")
 		}
 		// The new operator answers these, and would have begun a rollout by then.
-		u.sh(t, "kubectl mssql pause demo && kubectl mssql resume demo && kubectl mssql status demo -w --until=healthy --timeout 1m").must(t, 0)
-		if outdated := u.sh(t, `kubectl get sqlag demo -o jsonpath='{..outdated}'`).must(t, 0).stdout; strings.Contains(outdated, "true") {
+		u.sh(t,
+			"kubectl mssql pause demo && kubectl mssql resume demo && kubectl mssql status demo -w "+
+				"--until=healthy --timeout 1m").must(t, 0)
+		if outdated := u.sh(t,
+			`kubectl get sqlag demo -o jsonpath='{..outdated}'`).must(t, 0).stdout; strings.Contains(outdated, "true") {
 			t.Error("a pod is to be restarted")
 		}
 		if diff := cmp.Diff(before, u.sh(t, pods).must(t, 0).stdout); diff != "" {
@@ -131,10 +153,15 @@ func newUser(t *testing.T, e *env, local *cluster.Local) *user {
 	u.write(t, "shell", `home=$(dirname "$0"); cd "$home/checkout"; unset MAKEFLAGS MAKELEVEL REGISTRY PULL_SECRET
 		export PATH="$home/bin:$PATH" DOCKER_CONFIG="$home" XDG_RUNTIME_DIR="$home"; eval "$1"`)
 	e.run(t, time.Minute, "bash", "-ec", `mkdir "$0/checkout" "$0/bin"; ln -s "$1" "$0/bin/kubectl"
-		cd ../.. && git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$0/checkout"`, u.home, local.Kubectl()).must(t, 0)
+		cd ../.. && git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$0/checkout"`,
+		u.home, local.Kubectl()).must(t, 0)
 	// The simulated server stands in for Microsoft's image, under its name.
 	archive := filepath.Join(u.home, "server.tar")
-	files := image.SimulatorFiles{SQLServr: filepath.Join(e.bin, "image", "sqlservr"), SQLCmd: filepath.Join(e.bin, "image", "sqlcmd"), BusyBox: "/bin/busybox"}
+	files := image.SimulatorFiles{
+		SQLServr: filepath.Join(e.bin, "image", "sqlservr"),
+		SQLCmd:   filepath.Join(e.bin, "image", "sqlcmd"),
+		BusyBox:  "/bin/busybox",
+	}
 	if err := image.BuildFile(archive, image.Simulator(files, create.ServerImage)); err != nil {
 		t.Fatal(err)
 	}
@@ -157,17 +184,21 @@ func (u *user) startRegistry(t *testing.T, local *cluster.Local) {
 	}
 	config := u.write(t, "registry.yaml", fmt.Sprintf(
 		`{version: "0.1", http: {addr: %q}, storage: {filesystem: {rootdirectory: %q}}, auth: {htpasswd: {realm: test, path: %q}}}`,
-		u.registry, filepath.Join(u.home, "registry"), u.write(t, "htpasswd", "pusher:"+string(hash)+"\n")))
+		u.registry,
+		filepath.Join(u.home, "registry"),
+		u.write(t, "htpasswd", "pusher:"+string(hash)+"\n"),
+	))
 	cmd := exec.CommandContext(t.Context(), "docker-registry", "serve", config)
 	cmd.Env = []string{} // it takes REGISTRY_* for its configuration
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Wait() })
-	err = wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-		answer, err := isolate.Client.Get("http://" + u.registry + "/v2/")
-		return err == nil && answer.Body.Close() == nil && answer.StatusCode == http.StatusUnauthorized, nil
-	})
+	err = wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, time.Minute, true,
+		func(context.Context) (bool, error) {
+			answer, err := isolate.Client.Get("http://" + u.registry + "/v2/")
+			return err == nil && answer.Body.Close() == nil && answer.StatusCode == http.StatusUnauthorized, nil
+		})
 	if err != nil {
 		t.Fatalf("the registry does not ask for a password: %v", err)
 	}
@@ -185,10 +216,13 @@ func (u *user) write(t *testing.T, name, content string) string {
 // login stores a login as docker login does.
 func (u *user) login(t *testing.T, password string) {
 	t.Helper()
-	u.write(t, "config.json", fmt.Sprintf(`{"auths":{%q:{"auth":%q}}}`, u.registry, base64.StdEncoding.EncodeToString([]byte("pusher:"+password))))
+	u.write(t, "config.json", fmt.Sprintf(
+		`{"auths":{%q:{"auth":%q}}}`, u.registry, base64.StdEncoding.EncodeToString([]byte("pusher:"+password)),
+	))
 }
 
-// readme returns the commands under "Use it". Only the registry's name and the directory of programs are the test's own.
+// readme returns the commands under "Use it". Only the registry's name and the directory of programs are
+// the test's own.
 func (u *user) readme(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile("../../README.md")
@@ -199,7 +233,12 @@ func (u *user) readme(t *testing.T) []string {
 	if block == nil {
 		t.Fatal(`the README has no "Use it"`)
 	}
-	lines := strings.Split(strings.NewReplacer("registry.example.com", u.registry, "/usr/local/bin/", u.home+"/bin/").Replace(string(block[1])), "\n")
+	lines := strings.Split(
+		strings.NewReplacer(
+			"registry.example.com", u.registry, "/usr/local/bin/", u.home+"/bin/",
+		).Replace(string(block[1])),
+		"\n",
+	)
 	if len(lines) != 3 {
 		t.Fatalf("expected the commands that build, deploy and create, got %q", lines)
 	}
@@ -240,7 +279,10 @@ func (r result) says(t *testing.T, problem, remedy string) result {
 
 func (u *user) readRow(t *testing.T) {
 	t.Helper()
-	if out := u.sh(t, `kubectl mssql sql demo -d orders -o csv -Q "SELECT @@SERVERNAME AS s, n FROM t"`).must(t, 0).stdout; !strings.Contains(out, "demo-1,4711") {
+	if out := u.sh(t,
+		`kubectl mssql sql demo -d orders -o csv -Q "SELECT @@SERVERNAME AS s, n FROM t"`).must(
+		t, 0,
+	).stdout; !strings.Contains(out, "demo-1,4711") {
 		t.Errorf("the row is not on the new primary")
 	}
 }

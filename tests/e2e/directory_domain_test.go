@@ -23,7 +23,8 @@ const (
 	domainPassword   = "First-passw0rd"
 )
 
-// domain is Samba as the only controller of a new domain. It has Kerberos and LDAP on one address, no DNS, and all files in dir.
+// domain is Samba as the only controller of a new domain. It has Kerberos and LDAP on one address, no
+// DNS, and all files in dir.
 type domain struct {
 	dir, address string
 	samba        *exec.Cmd
@@ -41,7 +42,12 @@ func (d *domain) write(t *testing.T, name, text string) string {
 
 func (d *domain) command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Env = append(isolate.Environ(), "KRB5_CONFIG="+d.path("krb5.conf"), "KRB5CCNAME="+d.path("tickets"), "FREETDSCONF="+d.path("freetds.conf"))
+	cmd.Env = append(
+		isolate.Environ(),
+		"KRB5_CONFIG="+d.path("krb5.conf"),
+		"KRB5CCNAME="+d.path("tickets"),
+		"FREETDSCONF="+d.path("freetds.conf"),
+	)
 	return cmd
 }
 
@@ -70,14 +76,31 @@ func (d *domain) tool(t *testing.T, args ...string) {
 func startDomain(t *testing.T, address string) *domain {
 	t.Helper()
 	d := &domain{dir: t.TempDir(), address: address}
-	d.write(t, "krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_realm = %[1]s\ndns_lookup_kdc = false\nudp_preference_limit = 1\n[realms]\n%[1]s = {\nkdc = %s\n}\n", realm, address))
+	d.write(t, "krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_realm = %[1]s\ndns_lookup_kdc = false\n"+
+		"udp_preference_limit = 1\n[realms]\n%[1]s = {\nkdc = %s\n}\n", realm, address))
 	args := []string{
-		"domain", "provision", "--configfile=" + d.write(t, "empty.conf", ""), "--targetdir=" + d.dir, "--realm=" + realm, "--domain=CORP",
-		"--server-role=dc", "--dns-backend=NONE", "--host-name=dc", "--host-ip=" + address, "--adminpass=" + domainPassword,
+		"domain",
+		"provision",
+		"--configfile=" + d.write(t, "empty.conf", ""),
+		"--targetdir=" + d.dir,
+		"--realm=" + realm,
+		"--domain=CORP",
+		"--server-role=dc",
+		"--dns-backend=NONE",
+		"--host-name=dc",
+		"--host-ip=" + address,
+		"--adminpass=" + domainPassword,
 	}
 	for _, option := range []string{
-		"server services=kdc ldap", "interfaces=" + address, "bind interfaces only=yes", "tls enabled=no", "log file=" + d.path("log"),
-		"pid directory=" + d.dir, "ncalrpc dir=" + d.path("rpc"), "winbindd socket directory=" + d.path("winbind"), "ntp signd socket directory=" + d.path("ntp"),
+		"server services=kdc ldap",
+		"interfaces=" + address,
+		"bind interfaces only=yes",
+		"tls enabled=no",
+		"log file=" + d.path("log"),
+		"pid directory=" + d.dir,
+		"ncalrpc dir=" + d.path("rpc"),
+		"winbindd socket directory=" + d.path("winbind"),
+		"ntp signd socket directory=" + d.path("ntp"),
 		"posix:eadb=" + d.path("eadb.tdb"), "vfs objects=dfs_samba4 acl_xattr xattr_tdb",
 	} {
 		args = append(args, "--option="+option)
@@ -86,7 +109,8 @@ func startDomain(t *testing.T, address string) *domain {
 	d.tool(t, "user", "create", serviceAccount, domainPassword)
 	d.tool(t, "spn", "add", "ldap/"+domainController, "DC$")
 	// The simulator's LDAP client cannot sign its messages.
-	d.samba = d.command(t.Context(), "/usr/sbin/samba", "--interactive", "--model=single", "--configfile="+d.path("etc/smb.conf"), "--option=ldap server require strong auth=no")
+	d.samba = d.command(t.Context(), "/usr/sbin/samba", "--interactive", "--model=single",
+		"--configfile="+d.path("etc/smb.conf"), "--option=ldap server require strong auth=no")
 	if _, err := d.samba.StdinPipe(); err != nil { // Samba exits when this closes, also after a crash of the test
 		t.Fatal(err)
 	}
@@ -129,7 +153,8 @@ func (d *domain) addKeys(t *testing.T, names []string, version int, password str
 	t.Helper()
 	var script string
 	for _, name := range append([]string{serviceAccount}, names...) {
-		script += fmt.Sprintf("addent -password -p %s@%s -k %d -e aes256-cts-hmac-sha1-96 -s %[2]s%[4]s\n%s\n", name, realm, version, serviceAccount, password)
+		script += fmt.Sprintf("addent -password -p %s@%s -k %d -e aes256-cts-hmac-sha1-96 -s %[2]s%[4]s\n%s\n",
+			name, realm, version, serviceAccount, password)
 	}
 	d.run(t, script+"wkt "+d.path("mssql.keytab")+"\nquit\n", "ktutil")
 }

@@ -26,7 +26,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-var needsDomain = need{reason: "its domain controller lacks the DNS that a real server needs: use CLUSTER=local without SQLSERVER_IMAGE", met: func(e *env) bool { return e.local() && e.simulated() }}
+var needsDomain = need{
+	reason: "its domain controller lacks the DNS that a real server needs: use CLUSTER=local without SQLSERVER_IMAGE",
+	met:    func(e *env) bool { return e.local() && e.simulated() },
+}
 
 // member is a group in a domain.
 type member struct {
@@ -38,12 +41,16 @@ type member struct {
 	connection map[string][]byte
 }
 
-// TestDirectory follows a group into a domain of Samba, in which ann has a login, bob is in a group that has one, and eve has none.
+// TestDirectory follows a group into a domain of Samba, in which ann has a login, bob is in a group that
+// has one, and eve has none.
 func TestDirectory(t *testing.T) {
 	e := suite(t, "directory", needsDomain)
 	top := topology{group: "corp", flags: []string{"--replicas", "3"}, secondaries: 2}
 	var machine discoveryv1.EndpointSlice // pods reach this machine at the address of the API server
-	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, &machine); err != nil {
+	if err := e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: metav1.NamespaceDefault,
+		Name:      "kubernetes",
+	}, &machine); err != nil {
 		t.Fatal(err)
 	}
 	m := &member{domain: startDomain(t, machine.Endpoints[0].Addresses[0])}
@@ -80,20 +87,26 @@ func TestDirectory(t *testing.T) {
 // useClusterDNS lets the clients on this machine resolve the names of Services, and ask no other name server.
 func (m *member) useClusterDNS(t *testing.T) {
 	var dns corev1.Service
-	if err := m.e.client.Get(t.Context(), client.ObjectKey{Namespace: metav1.NamespaceSystem, Name: "kube-dns"}, &dns); err != nil {
+	if err := m.e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: metav1.NamespaceSystem,
+		Name:      "kube-dns",
+	}, &dns); err != nil {
 		t.Fatal(err)
 	}
 	m.domain.write(t, "resolv.conf", "nameserver "+dns.Spec.ClusterIP+"\nsearch cluster.local\noptions ndots:5\n")
 	m.domain.write(t, "freetds.conf", "[global]\ntds version = 7.4\nconnect timeout = 10\nencryption = require\n")
 	before := net.DefaultResolver
 	t.Cleanup(func() { net.DefaultResolver = before })
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, network, dns.Spec.ClusterIP+":53")
-	}}
+	net.DefaultResolver = &net.Resolver{
+		PreferGo: true,
+		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return (&net.Dialer{}).DialContext(ctx, network, dns.Spec.ClusterIP+":53")
+		},
+	}
 }
 
-// routeService sends this machine's connections to the write Service through the primary's node. The replies would bypass any other
-// node, which has translated the address. The route ends with the cluster's bridge.
+// routeService sends this machine's connections to the write Service through the primary's node. The replies would
+// bypass any other node, which has translated the address. The route ends with the cluster's bridge.
 func (m *member) routeService(t *testing.T) {
 	g := m.e.group(t, m.group)
 	service := &corev1.Service{}
@@ -106,17 +119,20 @@ func (m *member) routeService(t *testing.T) {
 	m.domain.run(t, "", "ip", "route", "replace", service.Spec.ClusterIP, "via", pod.Status.HostIP)
 }
 
-// logIn gets a new ticket of a user, and returns for each client the name under which it is in the database, or its error.
+// logIn gets a new ticket of a user, and returns for each client the name under which it is in the
+// database, or its error.
 func (m *member) logIn(t *testing.T, user string) map[string]string {
 	t.Helper()
 	const query = "SELECT SUSER_SNAME() + N' in ' + DB_NAME()"
 	d := m.domain
 	m.routeService(t)
 	d.run(t, domainPassword+"\n", "kinit", user)
-	freeTDS, _ := d.try(t.Context(), query+"\ngo\n", "unshare", "--mount", "sh", "-c", `mount --bind "$0" /etc/resolv.conf && exec tsql -o qh -D orders -H "$1" -p "$2"`,
+	freeTDS, _ := d.try(t.Context(), query+"\ngo\n", "unshare", "--mount", "sh", "-c",
+		`mount --bind "$0" /etc/resolv.conf && exec tsql -o qh -D orders -H "$1" -p "$2"`,
 		d.path("resolv.conf"), string(m.connection["host"]), string(m.connection["port"]))
 
-	uri, err := url.Parse(strings.Replace(string(m.connection["uri"]), ".svc:", ".svc.cluster.local:", 1)) // the driver does that in a pod
+	// the driver does that in a pod
+	uri, err := url.Parse(strings.Replace(string(m.connection["uri"]), ".svc:", ".svc.cluster.local:", 1))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,7 +181,10 @@ func (m *member) setKeytab(t *testing.T, file string) {
 	t.Helper()
 	keytab, err := os.ReadFile(file)
 	if err == nil {
-		err = m.e.client.Update(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "corp-keytab"}, Data: map[string][]byte{"keytab": keytab}})
+		err = m.e.client.Update(t.Context(), &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "corp-keytab"},
+			Data:       map[string][]byte{"keytab": keytab},
+		})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +198,8 @@ func (m *member) awaitVersion(t *testing.T, version int64) {
 	eventually(t, fmt.Sprint("every pod has key version ", version), 3*time.Second, 5*time.Minute, func() bool {
 		var d status.Document
 		out := m.e.plugin(t, time.Minute, "status", m.group, "-n", namespace, "-o", "json").stdout
-		return json.Unmarshal([]byte(out), &d) == nil && slices.Equal(slices.Collect(maps.Values(d.KeyVersions)), []int64{version, version, version})
+		return json.Unmarshal([]byte(out), &d) == nil &&
+			slices.Equal(slices.Collect(maps.Values(d.KeyVersions)), []int64{version, version, version})
 	})
 	t.Logf("every pod has key version %d after %s", version, time.Since(began).Round(time.Second))
 }
@@ -188,7 +208,9 @@ func (m *member) awaitVersion(t *testing.T, version int64) {
 func (m *member) awaitCheck(t *testing.T, text string, times int) {
 	t.Helper()
 	eventually(t, "check says: "+text, 5*time.Second, time.Minute, func() bool {
-		return strings.Count(m.e.plugin(t, time.Minute, "check", m.group, "-n", namespace, "-o", "json").stdout, text) == times
+		return strings.Count(
+			m.e.plugin(t, time.Minute, "check", m.group, "-n", namespace, "-o", "json").stdout, text,
+		) == times
 	})
 }
 
@@ -202,7 +224,8 @@ func (m *member) keepsContainers(t *testing.T) func() {
 	}
 	before := containers()
 	return func() {
-		if g := m.e.group(t, m.group); !slices.Equal(before, containers()) || shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue {
+		if g := m.e.group(t, m.group); !slices.Equal(before, containers()) ||
+			shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue {
 			t.Error("a server has restarted, or is about to")
 		}
 	}
@@ -210,15 +233,26 @@ func (m *member) keepsContainers(t *testing.T) func() {
 
 func (m *member) spoilKeytab(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 	m.setKeytab(t, m.domain.path("krb5.conf"))
-	return m.e.waitGroup(t, m.group, "refusing the keytab", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionDirectoryConfigured).Message, "not a whole keytab")
-	})
+	return m.e.waitGroup(t, m.group, "refusing the keytab", 2*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return strings.Contains(
+				shownCondition(g.Status.Conditions, v1alpha1.ConditionDirectoryConfigured).Message,
+				"not a whole keytab",
+			)
+		})
 }
 
 func (m *member) badKeytab(t *testing.T) {
 	defer m.keepsContainers(t)()
-	m.patchSpec(t, fmt.Sprintf(`{"activeDirectory":{"realm":%q,"account":%q,"keytabSecretRef":{"name":"corp-keytab","key":"keytab"},"domainControllers":[%q]}}`,
-		realm, serviceAccount, domainController))
+	m.patchSpec(
+		t,
+		fmt.Sprintf(
+			`{"activeDirectory":{"realm":%q,"account":%q,"keytabSecretRef":{"name":"corp-keytab","key":"keytab"},"domainControllers":[%q]}}`,
+			realm,
+			serviceAccount,
+			domainController,
+		),
+	)
 	m.names = m.spoilKeytab(t).Status.ActiveDirectory.MissingServicePrincipals[:2]
 	m.awaitCheck(t, "not in the keytab: "+strings.Join(m.names, ", "), 1)
 }
@@ -227,16 +261,24 @@ func (m *member) joins(t *testing.T) {
 	m.setKeytab(t, m.domain.export(t, m.names))
 	m.patchSpec(t, fmt.Sprintf(`{"hostAliases":[{"ip":%q,"hostnames":[%q]}]}`, m.domain.address, domainController))
 	m.awaitVersion(t, 2)
-	m.e.waitGroup(t, m.group, "healthy after the rollout", 5*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.ObservedGeneration == g.Generation && shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionFalse
-	})
+	m.e.waitGroup(t, m.group, "healthy after the rollout",
+		5*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) &&
+				g.Status.ObservedGeneration == g.Generation &&
+				shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionFalse
+		})
 	m.awaitCheck(t, "SQL Server finds its account", 3)
 	add := func(name string) result {
-		return m.e.plugin(t, 3*time.Minute, "login", "add", m.group, name, "-n", namespace, "--yes", "--database", "orders", "--role", "db_datareader")
+		return m.e.plugin(t, 3*time.Minute, "login", "add", m.group, name, "-n", namespace, "--yes", "--database",
+			"orders", "--role", "db_datareader")
 	}
 	add(`CORP\ann`).must(t, 0)
 	add(`CORP\readers`).must(t, 0)
-	for name, want := range map[string]string{`CORP\Administrators`: "built-in", `CORP.TEST\ann`: "never takes over", `CORP\nobody`: "does not find"} {
+	for name, want := range map[string]string{
+		`CORP\Administrators`: "built-in",
+		`CORP.TEST\ann`:       "never takes over",
+		`CORP\nobody`:         "does not find",
+	} {
 		if r := add(name); r.code == 0 || !strings.Contains(r.stderr, want) {
 			t.Errorf("%s: %s", name, r.stderr)
 		}
@@ -249,14 +291,20 @@ func (m *member) joins(t *testing.T) {
 		var secret corev1.Secret
 		if l.Status.Binding == nil {
 			m.e.kubectl(t, "delete", "sqllogin", l.Name, "-n", namespace).must(t, 0)
-		} else if l.LoginName() == `CORP\ann` && m.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: l.ConnectionSecretName()}, &secret) == nil {
+		} else if l.LoginName() == `CORP\ann` &&
+			m.e.client.Get(t.Context(), client.ObjectKey{
+				Namespace: namespace,
+				Name:      l.ConnectionSecretName(),
+			}, &secret) == nil {
 			m.connection = secret.Data
 		}
 	}
 	m.admits(t, "ann", "bob")
 	m.refuses(t, "eve")
 	m.e.plugin(t, time.Minute, "connection-string", m.group, "-n", namespace, "--login", `CORP\ann`).must(t, 0)
-	if out := m.e.plugin(t, time.Minute, "status", m.group, "-n", namespace).stdout; strings.Count(out, "key version 2") != 3 {
+	if out := m.e.plugin(
+		t, time.Minute, "status", m.group, "-n", namespace,
+	).stdout; strings.Count(out, "key version 2") != 3 {
 		t.Error("status does not show the key version of each pod")
 	}
 }
@@ -268,7 +316,8 @@ func (m *member) losePrimary(t *testing.T) float64 {
 	m.primary = m.e.group(t, m.group).Status.PrimaryReplica
 	m.signal(t, m.primary, "KILL")
 	m.e.deletePod(t, m.primary, new(int64))
-	m.e.waitGroup(t, m.group, "healthy on another primary", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return m.moved(g) && healthy(g) })
+	m.e.waitGroup(t, m.group, "healthy on another primary",
+		4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return m.moved(g) && healthy(g) })
 	m.client.waitCount(t, 20, time.Minute)
 	gap := m.client.check(t).LongestGap
 	t.Logf("the failover has stopped writes for %.1f s", gap)
@@ -298,7 +347,9 @@ func (m *member) rotatesLate(t *testing.T) {
 	m.awaitCheck(t, "SQL Server does not find", 3)
 	m.domain.addKeys(t, m.names, 4, "Third-passw0rd")
 	m.setKeytab(t, m.domain.path("mssql.keytab"))
-	m.e.waitGroup(t, m.group, "has the keytab", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.ActiveDirectory.KeyVersion == 4 })
+	m.e.waitGroup(t, m.group, "has the keytab", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return g.Status.ActiveDirectory.KeyVersion == 4
+	})
 	m.e.plugin(t, 8*time.Minute, "restart", m.group, "-n", namespace, "--yes").must(t, 0)
 	m.awaitVersion(t, 4)
 	m.awaitCheck(t, "SQL Server finds its account", 3)
@@ -327,12 +378,17 @@ func (m *member) withoutDirectory(t *testing.T, usual float64) {
 		}
 	}
 	m.client.reset(t)
-	m.e.plugin(t, 2*time.Minute, "login", "add", m.group, "web", "-n", namespace, "--yes", "--database", "orders").must(t, 0)
-	m.e.waitGroup(t, m.group, "naming the logins that are not copied", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionServerObjectsInSync).Message, "the directory does not respond")
-	})
+	m.e.plugin(
+		t, 2*time.Minute, "login", "add", m.group, "web", "-n", namespace, "--yes", "--database", "orders",
+	).must(t, 0)
+	m.e.waitGroup(t, m.group, "naming the logins that are not copied",
+		2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionServerObjectsInSync).Message,
+				"the directory does not respond")
+		})
 	m.awaitCheck(t, "SQL Server cannot look up", 3)
-	if r := m.client.waitCount(t, 20, time.Minute); len(r.Unknown) != len(before.Unknown) || r.LastError != before.LastError {
+	if r := m.client.waitCount(t, 20, time.Minute); len(r.Unknown) != len(before.Unknown) ||
+		r.LastError != before.LastError {
 		t.Errorf("a write has failed: %s", r.LastError)
 	}
 	// A failover that waited for the directory would take the 5 s of a look-up more.
@@ -341,7 +397,9 @@ func (m *member) withoutDirectory(t *testing.T, usual float64) {
 	}
 
 	signal(syscall.SIGCONT)
-	eventually(t, "the new primary has the login of the group", 5*time.Second, 4*time.Minute, func() bool { return strings.Contains(m.logIn(t, "bob")["FreeTDS"], " in orders") })
+	eventually(t, "the new primary has the login of the group", 5*time.Second, 4*time.Minute, func() bool {
+		return strings.Contains(m.logIn(t, "bob")["FreeTDS"], " in orders")
+	})
 	m.admits(t, "bob")
 	m.refuses(t, "ann")
 }

@@ -69,7 +69,9 @@ func TestDayTwoDrain(t *testing.T) {
 func (e *env) dropWithin(group string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	_ = e.client.Delete(ctx, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}})
+	_ = e.client.Delete(ctx, &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group},
+	})
 }
 
 // gap waits for a healthy group, checks every acknowledged row, and returns the longest gap since the last call.
@@ -82,8 +84,8 @@ func (d *drains) gap(t *testing.T) float64 {
 	return gap
 }
 
-// oneSwitchover fails if writes have paused for much longer than at the requested switchover. A failover, or a commit that
-// waits for a stopped secondary, takes ten seconds or more.
+// oneSwitchover fails if writes have paused for much longer than at the requested switchover. A failover, or a commit
+// that waits for a stopped secondary, takes ten seconds or more.
 func (d *drains) oneSwitchover(t *testing.T) {
 	t.Helper()
 	gap := d.gap(t)
@@ -99,7 +101,11 @@ func (d *drains) oneSwitchover(t *testing.T) {
 }
 
 func (d *drains) patchNode(ctx context.Context, node, spec string) error {
-	return d.e.client.Patch(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))
+	return d.e.client.Patch(
+		ctx,
+		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}},
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)),
+	)
 }
 
 // mark changes the spec of a node. The function that it returns undoes that, as does the end of the test.
@@ -128,14 +134,17 @@ func (d *drains) cordon(t *testing.T, node string) func() {
 // drain runs kubectl drain until the node is empty. It leaves only the writer, which has no controller.
 func (d *drains) drain(t *testing.T, nodes ...string) {
 	t.Helper()
-	args := slices.Concat([]string{"drain"}, nodes, []string{"--ignore-daemonsets", "--delete-emptydir-data", "--pod-selector", "app.kubernetes.io/name", "--timeout", "50s"})
+	args := slices.Concat([]string{"drain"}, nodes, []string{
+		"--ignore-daemonsets", "--delete-emptydir-data", "--pod-selector", "app.kubernetes.io/name", "--timeout", "50s",
+	})
 	for range 3 {
 		if d.e.kubectl(t, args...).code == 0 {
 			return
 		}
 	}
 	d.e.plugin(t, time.Minute, "status", drained, "-n", namespace, "-v")
-	t.Fatalf("%v cannot be drained: %+v", nodes, meta.FindStatusCondition(d.e.group(t, drained).Status.Conditions, v1alpha1.ConditionConfigured))
+	t.Fatalf("%v cannot be drained: %+v",
+		nodes, meta.FindStatusCondition(d.e.group(t, drained).Status.Conditions, v1alpha1.ConditionConfigured))
 }
 
 // where returns the primary, and the node of each replica.
@@ -153,7 +162,10 @@ func (d *drains) where(t *testing.T) (primary string, node map[string]string) {
 func (d *drains) evict(t *testing.T, pod string, dryRun ...string) bool {
 	t.Helper()
 	name := metav1.ObjectMeta{Namespace: namespace, Name: pod}
-	err := d.e.client.SubResource("eviction").Create(t.Context(), &corev1.Pod{ObjectMeta: name}, &policyv1.Eviction{ObjectMeta: name, DeleteOptions: &metav1.DeleteOptions{DryRun: dryRun}})
+	err := d.e.client.SubResource("eviction").Create(t.Context(), &corev1.Pod{ObjectMeta: name}, &policyv1.Eviction{
+		ObjectMeta:    name,
+		DeleteOptions: &metav1.DeleteOptions{DryRun: dryRun},
+	})
 	if err != nil && !apierrors.IsTooManyRequests(err) {
 		t.Fatal(err)
 	}
@@ -164,7 +176,9 @@ func (d *drains) evict(t *testing.T, pod string, dryRun ...string) bool {
 func (d *drains) says(t *testing.T, why string) {
 	t.Helper()
 	d.e.waitGroup(t, drained, "blocked because "+why, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return g.Status.Drain != nil && g.Status.Drain.BlockedSince != nil && strings.Contains(g.Status.Drain.Message, why)
+		return g.Status.Drain != nil &&
+			g.Status.Drain.BlockedSince != nil &&
+			strings.Contains(g.Status.Drain.Message, why)
 	})
 	if screen := d.e.plugin(t, time.Minute, "status", drained, "-n", namespace).stdout; !strings.Contains(screen, why) {
 		t.Errorf("status does not say %q", why)
@@ -216,7 +230,9 @@ func (d *drains) spread(t *testing.T) {
 		var doc struct{ SharedNodes []struct{ Command string } }
 		eventually(t, "offered a command", time.Second, 30*time.Second, func() bool {
 			out := d.e.plugin(t, time.Minute, "status", drained, "-n", namespace, "-o", "json").stdout
-			return json.Unmarshal([]byte(out), &doc) == nil && len(doc.SharedNodes) == 1 && doc.SharedNodes[0].Command != ""
+			return json.Unmarshal([]byte(out), &doc) == nil &&
+				len(doc.SharedNodes) == 1 &&
+				doc.SharedNodes[0].Command != ""
 		})
 		d.e.plugin(t, time.Minute, "status", drained, "-n", namespace)
 		words := strings.Fields(doc.SharedNodes[0].Command)
@@ -249,7 +265,9 @@ func (d *drains) pending(t *testing.T) {
 	eventually(t, "evicted", time.Second, time.Minute, func() bool { return d.evict(t, secondary) })
 	d.says(t, secondary+" is not ready")
 	d.e.waitGroup(t, drained, "pending", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.State == "pending" })
+		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+			return r.State == "pending"
+		})
 	})
 	d.says(t, "is being drained too")
 	if d.evict(t, primary, metav1.DryRunAll) {
@@ -257,11 +275,12 @@ func (d *drains) pending(t *testing.T) {
 	}
 	free := (slices.Index(d.nodes, node[primary]) + 1) % len(d.nodes)
 	uncordon[free]()
-	d.e.waitGroup(t, drained, "switched over to the node that is back", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
-			return r.Name == g.Status.PrimaryReplica && r.Node == d.nodes[free]
+	d.e.waitGroup(t, drained, "switched over to the node that is back",
+		2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+				return r.Name == g.Status.PrimaryReplica && r.Node == d.nodes[free]
+			})
 		})
-	})
 	d.oneSwitchover(t)
 }
 
@@ -276,19 +295,24 @@ func (d *drains) seeding(t *testing.T) {
 	d.e.skipWithout(t, needsServerFaults)
 	primary, node := d.where(t)
 	stall := func(on int) {
-		d.e.query(t, drained, "master", fmt.Sprintf("EXEC mssqlsim.fault @kind = N'seedstall', @on = N'%d'", on), "--replica", primary)
+		d.e.query(t, drained, "master", fmt.Sprintf("EXEC mssqlsim.fault @kind = N'seedstall', @on = N'%d'", on),
+			"--replica", primary)
 	}
 	stall(1)
-	d.e.kubectl(t, "-n", namespace, "patch", "sqlag", drained, "--type=json", "-p", `[{"op":"add","path":"/spec/databases/-","value":{"name":"second"}}]`).must(t, 0)
+	d.e.kubectl(t, "-n", namespace, "patch", "sqlag", drained, "--type=json", "-p",
+		`[{"op":"add","path":"/spec/databases/-","value":{"name":"second"}}]`).must(t, 0)
 	d.e.waitGroup(t, drained, "seeding", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.State == "seeding" })
+		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+			return r.State == "seeding"
+		})
 	})
 	d.cordon(t, node[primary])
 	d.says(t, "the operator holds evictions")
 	// The disruption controller needs a moment to see the new budget.
-	if wait.PollUntilContextTimeout(t.Context(), time.Second, 10*time.Second, true, func(context.Context) (bool, error) {
-		return !d.evict(t, primary, metav1.DryRunAll), nil
-	}) != nil {
+	if wait.PollUntilContextTimeout(t.Context(), time.Second, 10*time.Second, true,
+		func(context.Context) (bool, error) {
+			return !d.evict(t, primary, metav1.DryRunAll), nil
+		}) != nil {
 		t.Error("the primary can be evicted while the secondaries are seeded")
 	}
 	stall(0)
@@ -311,7 +335,9 @@ func (d *drains) bothSecondaries(t *testing.T) {
 		undo()
 	}
 	d.e.waitGroup(t, drained, "synchronized", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return !r.Ready || r.SynchronizationState != "SYNCHRONIZED" })
+		return !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+			return !r.Ready || r.SynchronizationState != "SYNCHRONIZED"
+		})
 	})
 	d.waitRule(t, 1, 20*time.Second)
 	d.gap(t)

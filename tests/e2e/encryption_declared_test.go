@@ -30,7 +30,8 @@ const (
 	// policyDelay is how long the kubelets may take to hand an approved certificate to the instance managers.
 	policyDelay = 20 * time.Second
 	// keyOfOrders reads the state of TDE and its certificate.
-	keyOfOrders = "SELECT CONCAT(encryption_state, N':', CONVERT(varchar(40), encryptor_thumbprint, 2)) AS state FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID(N'orders')"
+	keyOfOrders = "SELECT CONCAT(encryption_state, N':', CONVERT(varchar(40), encryptor_thumbprint, " +
+		"2)) AS state FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID(N'orders')"
 )
 
 // sealing is a group that gets both kinds of encryption.
@@ -45,8 +46,9 @@ type sealing struct {
 	told          report
 }
 
-// TestDayTwoEncryptionDeclared turns on encrypted backups and TDE under a writer, kills the primary after each step, rotates the
-// certificate and rebuilds every replica. Then it deletes the namespace, and recovers from the store and the recovery key.
+// TestDayTwoEncryptionDeclared turns on encrypted backups and TDE under a writer, kills the primary after
+// each step, rotates the certificate and rebuilds every replica. Then it deletes the namespace, and
+// recovers from the store and the recovery key.
 func TestDayTwoEncryptionDeclared(t *testing.T) {
 	e := dayTwo(t, needsProcesses)
 	e.startStore(t)
@@ -56,9 +58,11 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 	defer e.kubectl(t, "delete", "namespace", otherSite, "--wait=false", "--ignore-not-found")
 	defer e.reportIfFailed(t)
 	s := &sealing{
-		scene: &scene{e: e, group: vault, timeline: &timeline{}, client: e.startWriter(t, vault, "standby", "")}, store: e.openStore(t, "e2e"),
+		scene:   &scene{e: e, group: vault, timeline: &timeline{}, client: e.startWriter(t, vault, "standby", "")},
+		store:   e.openStore(t, "e2e"),
 		archive: e.waitGroup(t, vault, "backed up", 2*time.Minute, backedUp).Status.Backup.Archive,
-		key:     string(e.secretValue(t, v1alpha1.RecoverySecretName(vault), v1alpha1.RecoveryKeyPrivate)), keyFile: filepath.Join(t.TempDir(), "recovery.key"),
+		key:     string(e.secretValue(t, v1alpha1.RecoverySecretName(vault), v1alpha1.RecoveryKeyPrivate)),
+		keyFile: filepath.Join(t.TempDir(), "recovery.key"),
 	}
 	if err := os.WriteFile(s.keyFile, []byte(s.key), 0o600); err != nil {
 		t.Fatal(err)
@@ -84,16 +88,25 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 
 func (s *sealing) restoreInto(t *testing.T, ns, name string, flags ...string) {
 	t.Helper()
-	s.e.plugin(t, 3*time.Minute, append([]string{"create", "instance", name, "-n", ns, "--accept-eula", "--image", s.e.image, "--image-pull-policy", "IfNotPresent",
-		"--storage", "1Gi", "--cpu", "10m", "--wait=false", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint, "--restore-secret", storeSecret,
-		"--restore-archive", s.archive, "--recovery-key-file", s.keyFile}, flags...)...).must(t, 0)
+	s.e.plugin(t, 3*time.Minute, append([]string{
+		"create", "instance", name, "-n", ns, "--accept-eula", "--image", s.e.image, "--image-pull-policy",
+		"IfNotPresent",
+		"--storage", "1Gi", "--cpu", "10m", "--wait=false", "--restore-from", storeURL, "--restore-endpoint",
+		storeEndpoint, "--restore-secret", storeSecret,
+		"--restore-archive", s.archive, "--recovery-key-file", s.keyFile,
+	}, flags...)...).must(t, 0)
 }
 
 func (s *sealing) createStandby(t *testing.T) {
 	var keys corev1.Secret
 	err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: storeSecret}, &keys)
-	if err := cmp.Or(err, s.e.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: otherSite}}),
-		s.e.client.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: otherSite, Name: storeSecret}, Data: keys.Data})); err != nil {
+	if err := cmp.Or(err, s.e.client.Create(t.Context(), &corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{Name: otherSite},
+	}),
+		s.e.client.Create(t.Context(), &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: otherSite, Name: storeSecret},
+			Data:       keys.Data,
+		})); err != nil {
 		t.Fatal(err)
 	}
 	s.restoreInto(t, otherSite, spare, "--restore-follow")
@@ -101,7 +114,11 @@ func (s *sealing) createStandby(t *testing.T) {
 }
 
 // waitInstance polls until the condition holds, and shows the status when it does not.
-func (e *env) waitInstance(t *testing.T, ns, name, what string, ok func(*v1alpha1.SQLServerInstance) bool) *v1alpha1.SQLServerInstance {
+func (e *env) waitInstance(
+	t *testing.T,
+	ns, name, what string,
+	ok func(*v1alpha1.SQLServerInstance) bool,
+) *v1alpha1.SQLServerInstance {
 	t.Helper()
 	i := &v1alpha1.SQLServerInstance{}
 	defer func() {
@@ -132,9 +149,10 @@ func (s *sealing) killPrimary(t *testing.T) {
 	s.epoch = s.authority(t).Epoch
 	s.signal(t, primary, "KILL")
 	s.waitGranted(t, s.epoch)
-	s.e.waitGroup(t, vault, "healthy after the kill of "+primary, 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.Authority.Epoch > s.epoch
-	})
+	s.e.waitGroup(t, vault, "healthy after the kill of "+primary,
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.Authority.Epoch > s.epoch
+		})
 	s.client.waitCount(t, 5, time.Minute)
 }
 
@@ -145,28 +163,37 @@ func certificateInUse(s *v1alpha1.EncryptionStatus) string {
 // encryptedWith waits until the condition is true and names the certificate and a text.
 func (s *sealing) encryptedWith(t *testing.T, thumbprint, says string) {
 	t.Helper()
-	s.e.waitGroup(t, vault, "encrypted with "+thumbprint, 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		c := shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted)
-		return c.Status == metav1.ConditionTrue && strings.Contains(c.Message, thumbprint) && strings.Contains(c.Message, says)
-	})
+	s.e.waitGroup(t, vault, "encrypted with "+thumbprint, 3*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			c := shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted)
+			return c.Status == metav1.ConditionTrue &&
+				strings.Contains(c.Message, thumbprint) &&
+				strings.Contains(c.Message, says)
+		})
 }
 
 func (s *sealing) withholdKey(t *testing.T) {
 	s.patchSpec(t, `{"backup":{"encryption":true}}`)
 	eventually(t, "given a certificate", 200*time.Millisecond, 2*time.Minute, func() bool {
-		return len(s.e.query(t, vault, "master", "SELECT name FROM sys.certificates WHERE name LIKE N'encryption%'")) > 0
+		return len(s.e.query(t, vault, "master",
+			"SELECT name FROM sys.certificates WHERE name LIKE N'encryption%'")) > 0
 	})
 	s.killPrimary(t)
-	g := s.e.waitGroup(t, vault, "waiting for the recovery key", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted).Reason == v1alpha1.ReasonRecoveryKeyNotSaved
-	})
-	if certificateInUse(g.Status.Encryption) != "" || slices.ContainsFunc(s.sets(t), func(set chain.Set) bool { return set.Encryptor != "" }) {
+	g := s.e.waitGroup(t, vault, "waiting for the recovery key",
+		time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return shownCondition(
+				g.Status.Conditions, v1alpha1.ConditionEncrypted,
+			).Reason == v1alpha1.ReasonRecoveryKeyNotSaved
+		})
+	if certificateInUse(g.Status.Encryption) != "" ||
+		slices.ContainsFunc(s.sets(t), func(set chain.Set) bool { return set.Encryptor != "" }) {
 		t.Errorf("a certificate is in use: %+v", g.Status.Encryption)
 	}
 }
 
 func (s *sealing) approve(t *testing.T) {
-	s.e.kubectl(t, "-n", namespace, "annotate", "secret", v1alpha1.RecoverySecretName(vault), v1alpha1.AnnotationRecoveryKeySaved+"=true", "--overwrite").must(t, 0)
+	s.e.kubectl(t, "-n", namespace, "annotate", "secret", v1alpha1.RecoverySecretName(vault),
+		v1alpha1.AnnotationRecoveryKeySaved+"=true", "--overwrite").must(t, 0)
 	s.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s.first = certificateInUse(g.Status.Encryption)
 		s.approvedAt = time.Now()
@@ -178,7 +205,9 @@ func (s *sealing) approve(t *testing.T) {
 
 func (s *sealing) encryptOrders(t *testing.T) {
 	s.patchSpec(t, `{"encryption":{"databases":["orders"]}}`)
-	eventually(t, "given an encryption key", 100*time.Millisecond, 2*time.Minute, func() bool { return len(s.e.query(t, vault, "master", keyOfOrders)) > 0 })
+	eventually(t, "given an encryption key", 100*time.Millisecond, 2*time.Minute, func() bool {
+		return len(s.e.query(t, vault, "master", keyOfOrders)) > 0
+	})
 	s.killPrimary(t)
 	s.encryptedWith(t, s.first, "TDE")
 	s.killPrimary(t)
@@ -187,17 +216,22 @@ func (s *sealing) encryptOrders(t *testing.T) {
 }
 
 func (s *sealing) rotate(t *testing.T) {
-	s.e.kubectl(t, "-n", namespace, "annotate", "sqlag", vault, v1alpha1.AnnotationReplaceCertificate+"="+s.first).must(t, 0)
-	s.e.waitGroup(t, vault, "using another certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		s.second = certificateInUse(g.Status.Encryption)
-		return s.second != s.first
-	})
+	s.e.kubectl(
+		t, "-n", namespace, "annotate", "sqlag", vault, v1alpha1.AnnotationReplaceCertificate+"="+s.first,
+	).must(t, 0)
+	s.e.waitGroup(t, vault, "using another certificate", 2*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			s.second = certificateInUse(g.Status.Encryption)
+			return s.second != s.first
+		})
 	s.encryptedWith(t, s.second, "TDE")
 	s.e.ordersHas(t, vault, s.second)
 	s.after = s.client.mark(t)
 	for _, replica := range s.e.group(t, vault).ReplicaNames() {
 		eventually(t, "rid of the temporary login on "+replica, time.Second, time.Minute, func() bool {
-			return len(s.e.query(t, vault, "master", "SELECT name FROM sys.server_principals WHERE name = N'kubectl_mssql_encryption'", "--replica", replica)) == 0
+			return len(s.e.query(t, vault, "master",
+				"SELECT name FROM sys.server_principals WHERE name = N'kubectl_mssql_encryption'",
+				"--replica", replica)) == 0
 		})
 	}
 	s.e.showsNoSecret(t, vault, s.secrets(t)) // the rebuilds replace the logs of the pods
@@ -220,10 +254,14 @@ func (s *sealing) rebuild(t *testing.T) {
 			s.e.plugin(t, 2*time.Minute, "failover", vault, "--to", order[0], "-n", namespace, "--yes").must(t, 0)
 			s.waitInRule(t, replica)
 		}
-		s.e.plugin(t, 4*time.Minute, "reinit", vault, replica, "-n", namespace, "--yes", "--confirm", replica).must(t, 0)
+		s.e.plugin(
+			t, 4*time.Minute, "reinit", vault, replica, "-n", namespace, "--yes", "--confirm", replica,
+		).must(t, 0)
 		s.waitInRule(t, replica)
 		eventually(t, "given both certificates on "+replica, time.Second, time.Minute, func() bool {
-			held := s.e.query(t, vault, "master", "SELECT CONVERT(varchar(40), thumbprint, 2) AS t FROM sys.certificates WHERE pvt_key_encryption_type = 'MK'", "--replica", replica)
+			held := s.e.query(t, vault, "master",
+				"SELECT CONVERT(varchar(40), thumbprint, 2) AS t FROM sys.certificates WHERE "+
+					"pvt_key_encryption_type = 'MK'", "--replica", replica)
 			return slices.Contains(held, s.first) && slices.Contains(held, s.second)
 		})
 	}
@@ -240,7 +278,8 @@ func (s *sealing) finish(t *testing.T) {
 	for _, set := range s.sets(t) {
 		used[strings.ToUpper(set.Encryptor)] = true
 		if set.Encryptor == "" && set.Start.After(s.approvedAt.Add(policyDelay)) {
-			t.Errorf("the %s backup of %s by %s at %s is not encrypted; the approval was at %s", set.Kind, set.Database, set.Replica, set.Start, s.approvedAt)
+			t.Errorf("the %s backup of %s by %s at %s is not encrypted; the approval was at %s",
+				set.Kind, set.Database, set.Replica, set.Start, s.approvedAt)
 		}
 	}
 	if !used[s.first] || !used[s.second] {
@@ -257,14 +296,17 @@ func (s *sealing) recoverAll(t *testing.T) {
 	})
 	e.createNamespace(t)
 	e.setStoreKey(t, func(key string) string { return key })
-	defer e.kubectl(t, "-n", namespace, "delete", "sqli", "before", "after", "latest", "--wait=false", "--ignore-not-found")
+	defer e.kubectl(
+		t, "-n", namespace, "delete", "sqli", "before", "after", "latest", "--wait=false", "--ignore-not-found",
+	)
 	defer e.reportIfFailed(t)
 	s.restoreInto(t, namespace, "before", "--restore-at", s.before.at.Format(time.RFC3339))
 	s.restoreInto(t, namespace, "after", "--restore-at", s.after.at.Format(time.RFC3339))
 	s.restoreInto(t, namespace, "latest")
 	restored := func(name, thumbprint string) *writer {
 		e.waitInstance(t, namespace, name, "restored", func(i *v1alpha1.SQLServerInstance) bool {
-			return i.Status.Phase == v1alpha1.PhaseRunning && shownCondition(i.Status.Conditions, v1alpha1.ConditionRestored).Status == metav1.ConditionTrue
+			return i.Status.Phase == v1alpha1.PhaseRunning &&
+				shownCondition(i.Status.Conditions, v1alpha1.ConditionRestored).Status == metav1.ConditionTrue
 		})
 		e.ordersHas(t, name, thumbprint)
 		return &writer{e: e, name: s.client.name, ag: name}
@@ -272,7 +314,8 @@ func (s *sealing) recoverAll(t *testing.T) {
 	restored("before", s.first).checkAt(t, "orders", s.before)
 	restored("after", s.second).checkAt(t, "orders", s.after)
 	latest, _ := restored("latest", s.second).rows(t, "orders")
-	e.plugin(t, 4*time.Minute, "cutover", spare, "-n", otherSite, "--allow-data-loss", "--confirm", spare, "--timeout", "3m").must(t, 0)
+	e.plugin(t, 4*time.Minute, "cutover", spare, "-n", otherSite, "--allow-data-loss", "--confirm", spare, "--timeout",
+		"3m").must(t, 0)
 	standby, _ := e.rowsOn(t, spare)
 	for name, there := range map[string]map[int64]bool{"the latest restore": latest, "the standby": standby} {
 		if missing := s.told.missing(there, s.told.newest()); missing > 0 {
@@ -335,8 +378,9 @@ func (s *sealing) secrets(t *testing.T) (all []string) {
 	return append(all, strings.TrimSpace(key.Text()))
 }
 
-// showsNoSecret searches the report of a server, and the logs, events and resources of the tests and the operator. The keys that the
-// operator copies have unknown passwords, so it also searches for the magic number of a PVK file, in hexadecimal and in base64.
+// showsNoSecret searches the report of a server, and the logs, events and resources of the tests and the operator. The
+// keys that the operator copies have unknown passwords, so it also searches for the magic number of a PVK file, in
+// hexadecimal and in base64.
 func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 	t.Helper()
 	search := func(where, text string) {
@@ -356,7 +400,8 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	search("an event or a resource", e.kubectl(t, "get", "events,sqlag,sqli,configmaps,leases,pods", "-A", "-o", "yaml").must(t, 0).stdout)
+	search("an event or a resource",
+		e.kubectl(t, "get", "events,sqlag,sqli,configmaps,leases,pods", "-A", "-o", "yaml").must(t, 0).stdout)
 	var servers corev1.PodList
 	if err := e.client.List(t.Context(), &servers, client.HasLabels{v1alpha1.LabelInstance}); err != nil {
 		t.Fatal(err)
@@ -364,7 +409,8 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 	var lines int
 	for _, p := range append(servers.Items, e.controllers(t)...) {
 		for _, previous := range []bool{false, true} { // a pod can have ended, or never have restarted
-			log := e.kubectl(t, "logs", "-n", p.Namespace, p.Name, "--all-containers", "--ignore-errors", fmt.Sprint("--previous=", previous)).stdout
+			log := e.kubectl(t, "logs", "-n", p.Namespace, p.Name, "--all-containers", "--ignore-errors",
+				fmt.Sprint("--previous=", previous)).stdout
 			search("the log of "+p.Name, log)
 			lines += strings.Count(log, "\n")
 		}
@@ -378,7 +424,8 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 func TestDayTwoEncryptionSecret(t *testing.T) {
 	const name, secret, password = "brought", "own-certificate", "Key;Passw0rd-of-mine"
 	e := dayTwo(t)
-	e.plugin(t, 4*time.Minute, "create", "instance", name, "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent",
+	e.plugin(t, 4*time.Minute, "create", "instance", name, "-n", namespace, "--accept-eula", "--image", e.image,
+		"--image-pull-policy", "IfNotPresent",
 		"--storage", "1Gi", "--cpu", "10m").must(t, 0)
 	defer e.kubectl(t, "-n", namespace, "delete", "sqli/"+name, "secret/"+secret, "--wait=false", "--ignore-not-found")
 	defer e.reportIfFailed(t)
@@ -386,13 +433,20 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 	old := windows.Start(t, windows.Options{})
 	old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'")
 	for _, c := range []string{"one", "two"} {
-		old.Exec("CREATE CERTIFICATE "+c+" WITH SUBJECT = N'TDE'", fmt.Sprintf("BACKUP CERTIFICATE %s TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', ENCRYPTION BY PASSWORD = N'%s')",
-			c, old.Path(c+".cer"), old.Path(c+".pvk"), password))
+		old.Exec("CREATE CERTIFICATE "+c+" WITH SUBJECT = N'TDE'",
+			fmt.Sprintf("BACKUP CERTIFICATE %s TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', "+
+				"ENCRYPTION BY PASSWORD = N'%s')",
+				c, old.Path(c+".cer"), old.Path(c+".pvk"), password))
 	}
 	bring := func(c, password string) {
-		o := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret}, Data: map[string][]byte{
-			v1alpha1.ImportCertificateKey: old.Read(c + ".cer"), v1alpha1.ImportPrivateKeyKey: old.Read(c + ".pvk"), v1alpha1.ImportPasswordKey: []byte(password),
-		}}
+		o := &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret},
+			Data: map[string][]byte{
+				v1alpha1.ImportCertificateKey: old.Read(c + ".cer"),
+				v1alpha1.ImportPrivateKeyKey:  old.Read(c + ".pvk"),
+				v1alpha1.ImportPasswordKey:    []byte(password),
+			},
+		}
 		if e.client.Update(t.Context(), o) != nil {
 			if err := e.client.Create(t.Context(), o); err != nil {
 				t.Fatal(err)
@@ -400,15 +454,20 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 		}
 	}
 	blocked := func(says string) string {
-		return certificateInUse(e.waitInstance(t, namespace, name, "blocked: "+says, func(i *v1alpha1.SQLServerInstance) bool {
-			c := shownCondition(i.Status.Conditions, v1alpha1.ConditionEncrypted)
-			return c.Reason == v1alpha1.ReasonEncryptionBlocked && strings.Contains(c.Message, says)
-		}).Status.Encryption)
+		return certificateInUse(e.waitInstance(t, namespace, name, "blocked: "+says,
+			func(i *v1alpha1.SQLServerInstance) bool {
+				c := shownCondition(i.Status.Conditions, v1alpha1.ConditionEncrypted)
+				return c.Reason == v1alpha1.ReasonEncryptionBlocked && strings.Contains(c.Message, says)
+			}).Status.Encryption)
 	}
 	encrypted := func(not string) string {
-		thumbprint := certificateInUse(e.waitInstance(t, namespace, name, "encrypted", func(i *v1alpha1.SQLServerInstance) bool {
-			return shownCondition(i.Status.Conditions, v1alpha1.ConditionEncrypted).Status == metav1.ConditionTrue && certificateInUse(i.Status.Encryption) != not
-		}).Status.Encryption)
+		thumbprint := certificateInUse(e.waitInstance(t, namespace, name, "encrypted",
+			func(i *v1alpha1.SQLServerInstance) bool {
+				return shownCondition(
+					i.Status.Conditions, v1alpha1.ConditionEncrypted,
+				).Status == metav1.ConditionTrue &&
+					certificateInUse(i.Status.Encryption) != not
+			}).Status.Encryption)
 		e.ordersHas(t, name, thumbprint)
 		return thumbprint
 	}

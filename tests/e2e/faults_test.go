@@ -41,7 +41,9 @@ func TestFaults(t *testing.T) {
 	var table []string
 	t.Cleanup(func() { t.Logf("client-seen outage, seconds:\n%s", strings.Join(table, "\n")) })
 	present := three
-	for _, c := range slices.Concat(processFaults(), nodeFaults(), controlFaults(), promotionFaults(), pairFaults(), witnessFaults()) {
+	for _, c := range slices.Concat(
+		processFaults(), nodeFaults(), controlFaults(), promotionFaults(), pairFaults(), witnessFaults(),
+	) {
 		if !all && !c.short {
 			continue
 		}
@@ -55,7 +57,8 @@ func TestFaults(t *testing.T) {
 			e.ensureGroup(t, c.topology)
 			outcome := "FAILED"
 			defer func() {
-				table = append(table, fmt.Sprintf("%-90s %s (%s)", c.name, outcome, time.Since(begin).Round(time.Second)))
+				table = append(table,
+					fmt.Sprintf("%-90s %s (%s)", c.name, outcome, time.Since(begin).Round(time.Second)))
 			}()
 			outcome = e.runFault(t, c)
 		})

@@ -196,7 +196,9 @@ func (c *combined) createUsableSecret(t *testing.T, name string, data map[string
 
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, Labels: map[string]string{v1alpha1.LabelUsable: "true"},
+			Namespace: namespace,
+			Name:      name,
+			Labels:    map[string]string{v1alpha1.LabelUsable: "true"},
 		},
 		Data: data,
 	}

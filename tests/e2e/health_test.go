@@ -16,7 +16,11 @@ import (
 
 func TestOptionsHealth(t *testing.T) {
 	e := suite(t, "options")
-	top := topology{group: "well", flags: []string{"--replicas", "3", "--async", "1", "--preferred-primary", "well-1,well-0"}, secondaries: 2}
+	top := topology{
+		group:       "well",
+		flags:       []string{"--replicas", "3", "--async", "1", "--preferred-primary", "well-1,well-0"},
+		secondaries: 2,
+	}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	s := e.scene(t, top, false, false)
@@ -33,7 +37,12 @@ func TestOptionsHealth(t *testing.T) {
 			`{"preferredPrimaries":["other-0"]}`: "may only name replicas",
 			`{"preferredPrimaries":["x"]}`:       "may only name replicas",
 		} {
-			err := e.client.Patch(t.Context(), e.group(t, s.group), client.RawPatch(types.MergePatchType, []byte(`{"spec":`+patch+`}`)), client.DryRunAll)
+			err := e.client.Patch(
+				t.Context(),
+				e.group(t, s.group),
+				client.RawPatch(types.MergePatchType, []byte(`{"spec":`+patch+`}`)),
+				client.DryRunAll,
+			)
 			if err == nil || !strings.Contains(err.Error(), says) {
 				t.Errorf("%s: got %v, want %q", patch, err, says)
 			}
@@ -85,8 +94,10 @@ func (s *scene) getsEndpointsBack(t *testing.T) {
 		s.asAdmin(t, replica, "DROP ENDPOINT kubectl_mssql_mirroring")
 		began := time.Now()
 		eventually(t, "connected again after the drop on "+replica, time.Second, 2*time.Minute, func() bool {
-			const connected = "SELECT COUNT(*) AS n FROM sys.dm_hadr_availability_replica_states WHERE is_local = 0 AND connected_state = 1"
-			return len(s.asAdmin(t, replica, "SELECT name FROM sys.database_mirroring_endpoints")) == 1 && s.asAdmin(t, s.primary, connected)[0] == "2"
+			const connected = "SELECT COUNT(*) AS n FROM sys.dm_hadr_availability_replica_states WHERE is_local = 0 " +
+				"AND connected_state = 1"
+			return len(s.asAdmin(t, replica, "SELECT name FROM sys.database_mirroring_endpoints")) == 1 &&
+				s.asAdmin(t, s.primary, connected)[0] == "2"
 		})
 		t.Logf("%s is connected again after %s", replica, time.Since(began).Round(100*time.Millisecond))
 		s.e.waitGroup(t, s.group, "healthy", 2*time.Minute, healthy)
@@ -118,7 +129,9 @@ func (s *scene) survivesBadHealth(t *testing.T) {
 			return g.Status.PrimaryHealth != nil && ok(g.Status.PrimaryHealth)
 		})
 	}
-	health("clean, with the check disabled", func(h *v1alpha1.PrimaryHealthStatus) bool { return h.Disabled && h.State == v1alpha1.HealthClean })
+	health("clean, with the check disabled", func(h *v1alpha1.PrimaryHealthStatus) bool {
+		return h.Disabled && h.State == v1alpha1.HealthClean
+	})
 	container := s.e.containerID(t, s.primary)
 	s.asAdmin(t, s.primary, "EXEC mssqlsim.fault @kind = N'diagnostics', @component = N'system', @state = N'3'")
 	health("failed twice", func(h *v1alpha1.PrimaryHealthStatus) bool {
@@ -126,7 +139,9 @@ func (s *scene) survivesBadHealth(t *testing.T) {
 	})
 	s.statusSays(t, "healthCheck is Disabled: failed checks cause no failover")
 	s.asAdmin(t, s.primary, "EXEC mssqlsim.fault @kind = N'diagnostics', @component = N'system', @state = N'1'")
-	health("clean again", func(h *v1alpha1.PrimaryHealthStatus) bool { return h.State == v1alpha1.HealthClean && h.Failures == 0 })
+	health("clean again", func(h *v1alpha1.PrimaryHealthStatus) bool {
+		return h.State == v1alpha1.HealthClean && h.Failures == 0
+	})
 	if s.e.containerID(t, s.primary) != container {
 		t.Errorf("%s has restarted", s.primary)
 	}
@@ -135,8 +150,10 @@ func (s *scene) survivesBadHealth(t *testing.T) {
 func TestOptionsNone(t *testing.T) {
 	e := suite(t, "options")
 	top := topology{group: "reads", secondaries: 1}
-	manifest := e.plugin(t, time.Minute, "create", "ag", top.group, "-n", namespace, "--replicas", "2", "--database", "orders", "--accept-eula",
-		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--dry-run=client", "-o", "yaml").must(t, 0)
+	manifest := e.plugin(t, time.Minute, "create", "ag", top.group, "-n", namespace, "--replicas", "2", "--database",
+		"orders", "--accept-eula",
+		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m",
+		"--dry-run=client", "-o", "yaml").must(t, 0)
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := yaml.Unmarshal([]byte(manifest.stdout), g); err != nil {
 		t.Fatal(err)
@@ -163,7 +180,9 @@ func TestOptionsNone(t *testing.T) {
 	t.Run("a switchover on request loses nothing", func(t *testing.T) {
 		s.client.waitCount(t, 20, time.Minute)
 		s.requestMove(t, s.secondaries[0])
-		e.waitGroup(t, s.group, "moved and healthy", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return s.moved(g) && healthy(g) })
+		e.waitGroup(t, s.group, "moved and healthy", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return s.moved(g) && healthy(g)
+		})
 		before := s.client.waitCount(t, 1, time.Minute)
 		eventually(t, "written to the new primary", time.Second, time.Minute, func() bool {
 			now, err := s.client.report(t.Context())

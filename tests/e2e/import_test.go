@@ -44,7 +44,11 @@ func TestImportStore(t *testing.T) {
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.kubectl(t, "-n", namespace, "patch", "sqlag", arrival, "--type", "merge", "-p", fmt.Sprintf(
-		`{"spec":{"sources":[{"name":"old","s3":{"bucket":"backups","prefix":"windows","endpoint":%q,"credentialsSecretRef":{"name":%q}}}]}}`, storeEndpoint, storeSecret)).must(t, 0)
+		`{"spec":{"sources":[{"name":"old","s3":{"bucket":"backups","prefix":"windows","endpoint":%q,"credentialsSecretRef":{"name":%q}}}]}}`,
+		storeEndpoint,
+		storeSecret,
+	)).
+		must(t, 0)
 	m := &migration{env: e, old: windows.Start(t, windows.Options{}), store: e.openStore(t, "windows")}
 	t.Run("faulty files are named, and the corrected ones arrive on every replica", m.faultyFiles)
 	t.Run("every acknowledged row arrives while primaries die", m.underAWriter)
@@ -54,12 +58,22 @@ func TestImportStore(t *testing.T) {
 func (e *env) openStore(t *testing.T, prefix string) store.Store {
 	t.Helper()
 	var pods corev1.PodList
-	if err := e.client.List(t.Context(), &pods, client.InNamespace(storeNamespace)); err != nil || len(pods.Items) != 1 {
+	if err := e.client.List(t.Context(), &pods, client.InNamespace(storeNamespace)); err != nil ||
+		len(pods.Items) != 1 {
 		t.Fatalf("%d pods of the store: %v", len(pods.Items), err)
 	}
-	place := backup.Location{S3: &backup.S3{Bucket: "backups", Prefix: prefix, Region: "us-east-1", Endpoint: "http://" + net.JoinHostPort(pods.Items[0].Status.PodIP, "9000")}}
+	place := backup.Location{
+		S3: &backup.S3{
+			Bucket:   "backups",
+			Prefix:   prefix,
+			Region:   "us-east-1",
+			Endpoint: "http://" + net.JoinHostPort(pods.Items[0].Status.PodIP, "9000"),
+		},
+	}
 	s, err := cloud.Open(place, backup.Credentials{
-		For: place, AccessKeyID: string(e.secretValue(t, storeSecret, backup.KeyAccessKeyID)), SecretAccessKey: string(e.secretValue(t, storeSecret, backup.KeySecretAccessKey)),
+		For:             place,
+		AccessKeyID:     string(e.secretValue(t, storeSecret, backup.KeyAccessKeyID)),
+		SecretAccessKey: string(e.secretValue(t, storeSecret, backup.KeySecretAccessKey)),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +98,12 @@ func (m *migration) ship(t *testing.T, kind windows.Kind) string {
 	return file
 }
 
-func (m *migration) declare(t *testing.T, object, name string, join v1alpha1.JoinMode, from v1alpha1.DatabaseImportFrom) {
+func (m *migration) declare(
+	t *testing.T,
+	object, name string,
+	join v1alpha1.JoinMode,
+	from v1alpha1.DatabaseImportFrom,
+) {
 	t.Helper()
 	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: object}}
 	db.Spec.ServerRef.Name = arrival
@@ -121,8 +140,10 @@ func (m *migration) await(t *testing.T, object string, parts ...string) *v1alpha
 
 func (m *migration) faultyFiles(t *testing.T) {
 	const name, folder = "Ventes d'été [2026]", "été [1]/"
-	m.old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'", "CREATE CERTIFICATE c WITH SUBJECT = N'backups'",
-		fmt.Sprintf("BACKUP CERTIFICATE c TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', ENCRYPTION BY PASSWORD = N'Key;Passw0rd')", m.old.Path("cer"), m.old.Path("pvk")))
+	m.old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'",
+		"CREATE CERTIFICATE c WITH SUBJECT = N'backups'",
+		fmt.Sprintf("BACKUP CERTIFICATE c TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', ENCRYPTION BY PASSWORD = "+
+			"N'Key;Passw0rd')", m.old.Path("cer"), m.old.Path("pvk")))
 	m.old.Create(name, "SIMPLE")
 	m.old.AddUser(name, "web", "Web;Passw0rd")
 	m.old.BackUp(name, windows.Full, "un 1.bak", "deux [2].bak")
@@ -133,11 +154,16 @@ func (m *migration) faultyFiles(t *testing.T) {
 	m.put(t, folder+"copy.bak", m.old.Read("un 1.bak"))
 	m.put(t, folder+"notes.txt", []byte("hello"))
 	m.put(t, folder+"diff é.bak", m.old.Read("diff é.bak")[:2<<20])
-	m.kubectl(t, "-n", namespace, "create", "secret", "generic", "old-certificate", "--from-file=certificate="+m.old.Path("cer"), "--from-file=privateKey="+m.old.Path("pvk"),
+	m.kubectl(t, "-n", namespace, "create", "secret", "generic", "old-certificate",
+		"--from-file=certificate="+m.old.Path("cer"), "--from-file=privateKey="+m.old.Path("pvk"),
 		"--from-literal=password=Key;Passw0rd").must(t, 0)
 	m.kubectl(t, "-n", namespace, "label", "secret", "old-certificate", v1alpha1.LabelUsable+"=true").must(t, 0)
 
-	m.declare(t, "ventes", name, "", v1alpha1.DatabaseImportFrom{Source: "old", Path: folder, CertificateSecretRef: &v1alpha1.SecretReference{Name: "old-certificate"}})
+	m.declare(t, "ventes", name, "", v1alpha1.DatabaseImportFrom{
+		Source:               "old",
+		Path:                 folder,
+		CertificateSecretRef: &v1alpha1.SecretReference{Name: "old-certificate"},
+	})
 	m.await(t, "ventes", "ImportBlocked", "was written to 2 files")
 	m.put(t, folder+"deux [2].bak", m.old.Read("deux [2].bak"))
 	m.await(t, "ventes", "ImportBlocked", "diff é.bak has a backup without a readable header")
@@ -145,19 +171,34 @@ func (m *migration) faultyFiles(t *testing.T) {
 	db := m.await(t, "ventes", "AsExpected")
 	told := strings.Join(slices.Concat(db.Status.Differences, db.Status.Restore.Notes, db.Import().LeftOut), "\n")
 	t.Log(told)
-	for _, want := range []string{"user web has no login", "COMPATIBILITY_LEVEL = 160", "Latin1_General_CI_AS", "gets FULL", "notes.txt is a text file", "has the same backup as"} {
+	for _, want := range []string{
+		"user web has no login",
+		"COMPATIBILITY_LEVEL = 160",
+		"Latin1_General_CI_AS",
+		"gets FULL",
+		"notes.txt is a text file",
+		"has the same backup as",
+	} {
 		if !strings.Contains(told, want) {
 			t.Errorf("the status does not say %q", want)
 		}
 	}
 	for _, replica := range m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy).ReplicaNames() {
-		got := m.query(t, arrival, "master", `SELECT (SELECT COUNT(*) FROM sys.certificates WHERE name LIKE N'imported%') + COUNT(*) AS n FROM sys.databases
-			WHERE name LIKE N'Ventes%' AND replica_id IS NOT NULL`, "--replica", replica)
+		got := m.query(
+			t,
+			arrival,
+			"master",
+			`SELECT (SELECT COUNT(*) FROM sys.certificates WHERE name LIKE N'imported%') + COUNT(*) AS n FROM sys.databases
+			WHERE name LIKE N'Ventes%' AND replica_id IS NOT NULL`,
+			"--replica",
+			replica,
+		)
 		if !slices.Equal(got, []string{"2"}) {
 			t.Errorf("%s has %v of the database and the certificate", replica, got)
 		}
 	}
-	if rows := m.query(t, arrival, name, "SELECT v FROM dbo.t ORDER BY v"); !slices.Equal(rows, []string{"1", "2", "3"}) {
+	if rows := m.query(t, arrival, name,
+		"SELECT v FROM dbo.t ORDER BY v"); !slices.Equal(rows, []string{"1", "2", "3"}) {
 		t.Errorf("rows %v", rows)
 	}
 }
@@ -189,7 +230,8 @@ func (m *migration) underAWriter(t *testing.T) {
 		defer tick.Stop()
 		defer db.Close()
 		for ; ; <-tick.C {
-			if _, err := db.ExecContext(ctx, fmt.Sprintf("INSERT INTO dbo.t VALUES (%d)", acknowledged.Load()+1)); err != nil {
+			if _, err := db.ExecContext(ctx,
+				fmt.Sprintf("INSERT INTO dbo.t VALUES (%d)", acknowledged.Load()+1)); err != nil {
 				return
 			}
 			acknowledged.Add(1)
@@ -207,7 +249,8 @@ func (m *migration) underAWriter(t *testing.T) {
 	file = m.ship(t, windows.Log)
 	m.await(t, "shop", "Following", "on "+m.killPrimary(t), file)
 
-	m.kubectl(t, "-n", namespace, "annotate", "sqldb", "shop", v1alpha1.AnnotationRequest+"="+v1alpha1.Request{ID: "go", Kind: v1alpha1.RequestCutover}.String()).must(t, 0)
+	m.kubectl(t, "-n", namespace, "annotate", "sqldb", "shop",
+		v1alpha1.AnnotationRequest+"="+v1alpha1.Request{ID: "go", Kind: v1alpha1.RequestCutover}.String()).must(t, 0)
 	statement := m.await(t, "shop", "WaitingForLastBackup").Import().Cutover.Statement
 	file = m.ship(t, windows.Log)
 	primary = m.killPrimary(t)
@@ -220,12 +263,15 @@ func (m *migration) underAWriter(t *testing.T) {
 	_, tail, _ := strings.Cut(statement, "DISK = N'")
 	tail, _, _ = strings.Cut(tail, "'")
 	m.put(t, "shop/"+tail, m.old.Read(tail))
-	eventually(t, "open", 100*time.Millisecond, 2*time.Minute, func() bool { return m.await(t, "shop").Status.Restore.Phase == v1alpha1.RestoreDone })
+	eventually(t, "open", 100*time.Millisecond, 2*time.Minute, func() bool {
+		return m.await(t, "shop").Status.Restore.Phase == v1alpha1.RestoreDone
+	})
 	opened := time.Now()
 	db := m.await(t, "shop", "AsExpected")
 	writing.Wait()
 	closed := time.Unix(0, lastCommit.Load())
-	t.Logf("the writer's pause: %.1f s until the database was open, %.1f s until every replica had it", opened.Sub(closed).Seconds(), time.Since(closed).Seconds())
+	t.Logf("the writer's pause: %.1f s until the database was open, %.1f s until every replica had it",
+		opened.Sub(closed).Seconds(), time.Since(closed).Seconds())
 	if !db.Import().Cutover.Complete || db.Status.LastRequest.Result != v1alpha1.RequestDone {
 		t.Errorf("cutover %+v, request %+v", db.Import().Cutover, db.Status.LastRequest)
 	}
@@ -235,14 +281,18 @@ func (m *migration) underAWriter(t *testing.T) {
 	m.await(t, "unjoined", "AsExpected")
 	m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy)
 	m.killPrimary(t)
-	if c := m.await(t, "unjoined", primary, "kubectl mssql").Status.Conditions; meta.IsStatusConditionTrue(c, v1alpha1.ConditionReady) {
+	if c := m.await(
+		t, "unjoined", primary, "kubectl mssql",
+	).Status.Conditions; meta.IsStatusConditionTrue(c, v1alpha1.ConditionReady) {
 		t.Errorf("conditions %v", c)
 	}
-	if got := m.query(t, arrival, "master", "SELECT COUNT(*) AS n FROM sys.databases WHERE name = N'Unjoined'"); !slices.Equal(got, []string{"0"}) {
+	if got := m.query(t, arrival, "master",
+		"SELECT COUNT(*) AS n FROM sys.databases WHERE name = N'Unjoined'"); !slices.Equal(got, []string{"0"}) {
 		t.Errorf("the new primary has %v databases Unjoined", got)
 	}
 	n := strconv.FormatInt(acknowledged.Load(), 10)
-	if got := m.query(t, arrival, "Shop", "SELECT COUNT(*) AS n FROM dbo.t WHERE v <= "+n); !slices.Equal(got, []string{n}) || n == "0" {
+	if got := m.query(t, arrival, "Shop",
+		"SELECT COUNT(*) AS n FROM dbo.t WHERE v <= "+n); !slices.Equal(got, []string{n}) || n == "0" {
 		t.Errorf("%v of %s acknowledged rows have arrived", got, n)
 	}
 	t.Logf("%s rows were acknowledged", n)

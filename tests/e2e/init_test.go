@@ -51,7 +51,9 @@ func (f firstDay) kill(t *testing.T, program string) {
 	t.Helper()
 	hit := 0
 	for _, pid := range processesOf(t, f.containerID(t, f.group(t, f.name).Status.PrimaryReplica)) {
-		if comm, err := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid)); err == nil && strings.TrimSpace(string(comm)) == program && syscall.Kill(pid, syscall.SIGKILL) == nil {
+		if comm, err := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid)); err == nil &&
+			strings.TrimSpace(string(comm)) == program &&
+			syscall.Kill(pid, syscall.SIGKILL) == nil {
 			hit++
 		}
 	}
@@ -83,7 +85,9 @@ func (f firstDay) noTemporaryLogin(t *testing.T) {
 	t.Helper()
 	for _, replica := range f.waitGroup(t, f.name, "healthy", 3*time.Minute, healthy).ReplicaNames() {
 		eventually(t, "without a temporary login on "+replica, time.Second, time.Minute, func() bool {
-			return len(f.query(t, f.name, "master", "SELECT name FROM sys.server_principals WHERE name LIKE N'kubectl_mssql_init%'", "--replica", replica)) == 0
+			return len(f.query(t, f.name, "master",
+				"SELECT name FROM sys.server_principals WHERE name LIKE N'kubectl_mssql_init%'",
+				"--replica", replica)) == 0
 		})
 	}
 }
@@ -113,11 +117,16 @@ func TestImportScripts(t *testing.T) {
 	}
 	again := []string{"database", "init", f.name, "shop", "--again", "--yes"}
 
-	r := f.verb(t, "database", "add", f.name, "shop", "--init", scriptFile(t, "login.sql", "SELECT 1\nGO\n\nCREATE LOGIN intruder WITH PASSWORD = 'Hidden;Passw0rd'\n"))
-	if r.code == 0 || !strings.Contains(r.stderr, "failed at line 4 with Msg 15247") || strings.Contains(r.stderr, "Hidden") {
+	r := f.verb(t, "database", "add", f.name, "shop", "--init",
+		scriptFile(t, "login.sql", "SELECT 1\nGO\n\nCREATE LOGIN intruder WITH PASSWORD = 'Hidden;Passw0rd'\n"))
+	if r.code == 0 ||
+		!strings.Contains(r.stderr, "failed at line 4 with Msg 15247") ||
+		strings.Contains(r.stderr, "Hidden") {
 		t.Errorf("a script that creates a login: %+v", r)
 	}
-	f.verb(t, "login", "add", f.name, "shopper", "--database", "shop", "--role", "db_datareader", "--wait=false").must(t, 0)
+	f.verb(
+		t, "login", "add", f.name, "shopper", "--database", "shop", "--role", "db_datareader", "--wait=false",
+	).must(t, 0)
 
 	t.Run("a kill interrupts a script", func(t *testing.T) {
 		f.skipWithout(t, needsProcesses)
@@ -130,7 +139,9 @@ func TestImportScripts(t *testing.T) {
 			f.noTemporaryLogin(t)
 		}
 	})
-	if secrets := f.kubectl(t, "-n", namespace, "get", "secrets", "-o", "name").stdout; strings.Contains(secrets, "shopper") {
+	if secrets := f.kubectl(
+		t, "-n", namespace, "get", "secrets", "-o", "name",
+	).stdout; strings.Contains(secrets, "shopper") {
 		t.Errorf("the login has a Secret before the scripts have ended:\n%s", secrets)
 	}
 
@@ -155,13 +166,27 @@ func TestImportLogins(t *testing.T) {
 	f := startFirstDay(t, "movers")
 	old := windows.Start(t, windows.Options{})
 	const password = "Web;Passw0rd"
-	old.Exec("CREATE LOGIN web WITH PASSWORD = N'"+password+"'", "CREATE LOGIN reports WITH PASSWORD = N'Other;Passw0rd'", "ALTER SERVER ROLE sysadmin ADD MEMBER reports")
-	args := []string{"login", "import", f.name, "--from", fmt.Sprintf("127.0.0.1,%d", old.Node.Port), "--password-file", scriptFile(t, "password", simserver.SAPassword+"\r\n"), "--yes", "web", "reports"}
+	old.Exec("CREATE LOGIN web WITH PASSWORD = N'"+password+"'",
+		"CREATE LOGIN reports WITH PASSWORD = N'Other;Passw0rd'", "ALTER SERVER ROLE sysadmin ADD MEMBER reports")
+	args := []string{
+		"login",
+		"import",
+		f.name,
+		"--from",
+		fmt.Sprintf("127.0.0.1,%d", old.Node.Port),
+		"--password-file",
+		scriptFile(t, "password", simserver.SAPassword+"\r\n"),
+		"--yes",
+		"web",
+		"reports",
+	}
 	if r := f.verb(t, args...); r.code == 0 || !strings.Contains(r.stderr, "--source-ca-file") {
 		t.Errorf("a certificate that is not trusted: %+v", r)
 	}
 	args = append(args, "--trust-source-certificate")
-	if r := f.verb(t, args...).must(t, 0); !strings.Contains(r.stderr, "role sysadmin") || !strings.Contains(r.stderr, "on every replica") || strings.Contains(r.stderr+r.stdout, "0x02") {
+	if r := f.verb(t, args...).must(t, 0); !strings.Contains(r.stderr, "role sysadmin") ||
+		!strings.Contains(r.stderr, "on every replica") ||
+		strings.Contains(r.stderr+r.stdout, "0x02") {
 		t.Errorf("the import: %+v", r)
 	}
 	if r := f.verb(t, args...).must(t, 0); !strings.Contains(r.stderr, "logins imported: 0, there before: 2") {
@@ -169,12 +194,16 @@ func TestImportLogins(t *testing.T) {
 	}
 	was := f.group(t, f.name).Status.PrimaryReplica
 	f.verb(t, "failover", f.name, "--yes").must(t, 0)
-	f.waitGroup(t, f.name, "moved", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica != was && healthy(g) })
-	r := f.run(t, time.Minute, "env", "MSSQL_PASSWORD="+password, filepath.Join(f.bin, "kubectl-mssql"), "sql", f.name, "-n", namespace, "--login", "web", "-Q", "SELECT SUSER_SNAME() AS who")
+	f.waitGroup(t, f.name, "moved", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return g.Status.PrimaryReplica != was && healthy(g)
+	})
+	r := f.run(t, time.Minute, "env", "MSSQL_PASSWORD="+password, filepath.Join(f.bin, "kubectl-mssql"), "sql", f.name,
+		"-n", namespace, "--login", "web", "-Q", "SELECT SUSER_SNAME() AS who")
 	if r.code != 0 || !strings.Contains(r.stdout, "web") {
 		t.Errorf("the old password on the new primary: %+v", r)
 	}
-	if got := f.query(t, f.name, "master", "SELECT IS_SRVROLEMEMBER('sysadmin', 'reports') AS n"); !slices.Equal(got, []string{"0"}) {
+	if got := f.query(t, f.name, "master",
+		"SELECT IS_SRVROLEMEMBER('sysadmin', 'reports') AS n"); !slices.Equal(got, []string{"0"}) {
 		t.Errorf("reports is sysadmin: %v", got)
 	}
 }

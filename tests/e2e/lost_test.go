@@ -32,17 +32,21 @@ func TestDayTwoLostVolume(t *testing.T) {
 		e.query(t, s.group, "master", "EXEC mssqlsim.fault @kind = N'seedstall'")
 		old := e.claimOfReplica(t, victim)
 		e.kubectl(t, "delete", "-n", namespace, "--wait=false", "pvc/"+old.Name, "pv/"+old.Spec.VolumeName).must(t, 0)
-		s.waitAuthority(t, victim+" out of the commit rule", time.Minute, func(a ag.Authority) bool { return !a.Rule.Has(victim) })
-		s.killController(t)
-		e.waitGroup(t, s.group, victim+" seeding, and "+other+" ready to take over", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return shownReplica(g, victim).State == "seeding" && shownReplica(g, other).FailoverReady
+		s.waitAuthority(t, victim+" out of the commit rule", time.Minute, func(a ag.Authority) bool {
+			return !a.Rule.Has(victim)
 		})
+		s.killController(t)
+		e.waitGroup(t, s.group, victim+" seeding, and "+other+" ready to take over",
+			3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return shownReplica(g, victim).State == "seeding" && shownReplica(g, other).FailoverReady
+			})
 		if e.claimOfReplica(t, victim).UID == old.UID {
 			t.Error("the replica is seeded onto its old PVC")
 		}
 		t.Logf("longest gap before the primary dies: %.1f s", s.client.check(t).LongestGap)
 		s.signal(t, s.primary, "KILL")
-		e.waitGroup(t, s.group, "failed over to "+other, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica == other })
+		e.waitGroup(t, s.group, "failed over to "+other, time.Minute,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica == other })
 		s.waitInRule(t, victim)
 		if gap := s.client.check(t).LongestGap; gap > 45 {
 			t.Errorf("writes stopped for %.1f s", gap)
@@ -60,15 +64,22 @@ func TestDayTwoLostVolume(t *testing.T) {
 		e.pinVolume(t, e.claimOfReplica(t, victim).Spec.VolumeName, node)
 		s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 		e.kubectl(t, "delete", "node", node).must(t, 0)
-		g := e.waitGroup(t, s.group, "blocked by the lost volume, and ready to fail over", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeLost &&
-				meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionFailoverReady) && !shownReplica(g, victim).Connected
-		})
+		g := e.waitGroup(t, s.group, "blocked by the lost volume, and ready to fail over",
+			2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return shownCondition(g.Status.Conditions,
+					v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeLost &&
+					meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionFailoverReady) &&
+					!shownReplica(g, victim).Connected
+			})
 		e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
-		if m := shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Message; !strings.Contains(m, node+", which is gone") || !strings.Contains(m, "reinit lost "+victim) {
+		if m := shownCondition(g.Status.Conditions,
+			v1alpha1.ConditionRecoveryBlocked).Message; !strings.Contains(m, node+", which is gone") ||
+			!strings.Contains(m, "reinit lost "+victim) {
 			t.Errorf("RecoveryBlocked says: %s", m)
 		}
-		e.plugin(t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim, "--wait=false").must(t, 0)
+		e.plugin(
+			t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim, "--wait=false",
+		).must(t, 0)
 		s.mend(t, node) // the new pod needs a third node
 		s.waitInRule(t, victim)
 		s.client.check(t)
@@ -78,10 +89,13 @@ func TestDayTwoLostVolume(t *testing.T) {
 		e.skipWithout(t, needsServerFaults)
 		s := e.scene(t, top, false, false)
 		victim := s.secondaries[0]
-		e.query(t, s.group, "master", "EXEC mssqlsim.fault @kind = N'suspect', @database = N'orders'", "--replica", victim)
-		e.waitGroup(t, s.group, "blocked by the damage", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeDamaged
-		})
+		e.query(t, s.group, "master", "EXEC mssqlsim.fault @kind = N'suspect', @database = N'orders'",
+			"--replica", victim)
+		e.waitGroup(t, s.group, "blocked by the damage", time.Minute,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return shownCondition(g.Status.Conditions,
+					v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeDamaged
+			})
 		e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
 		e.plugin(t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim).must(t, 0)
 		s.waitInRule(t, victim)
@@ -89,7 +103,10 @@ func TestDayTwoLostVolume(t *testing.T) {
 	})
 
 	t.Run("an instance waits for its retained volume", func(t *testing.T) {
-		create := []string{"create", "instance", "alone", "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m"}
+		create := []string{
+			"create", "instance", "alone", "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy",
+			"IfNotPresent", "--storage", "1Gi", "--cpu", "10m",
+		}
 		e.plugin(t, 4*time.Minute, create...).must(t, 0)
 		defer e.kubectl(t, "delete", "sqli", "alone", "-n", namespace)
 		defer e.reportIfFailed(t)
@@ -99,11 +116,14 @@ func TestDayTwoLostVolume(t *testing.T) {
 		eventually(t, "failed for its lost volume", time.Second, time.Minute, func() bool {
 			i := &v1alpha1.SQLServerInstance{}
 			err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "alone"}, i)
-			return err == nil && i.Status.Phase == v1alpha1.PhaseFailed && strings.Contains(i.Status.Reason, claim.Name+" no longer exists")
+			return err == nil &&
+				i.Status.Phase == v1alpha1.PhaseFailed &&
+				strings.Contains(i.Status.Reason, claim.Name+" no longer exists")
 		})
 		e.plugin(t, time.Minute, "status", "alone", "-n", namespace)
 		e.kubectl(t, "delete", "sqli", "alone", "-n", namespace).must(t, 0)
-		e.kubectl(t, "patch", "pv", claim.Spec.VolumeName, "--type", "merge", "-p", `{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`).must(t, 0)
+		e.kubectl(t, "patch", "pv", claim.Spec.VolumeName, "--type", "merge", "-p",
+			`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`).must(t, 0)
 		e.plugin(t, 4*time.Minute, create...).must(t, 0)
 		e.query(t, "alone", "kept", "SELECT 1 AS n")
 	})
@@ -127,17 +147,23 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 		if !t.Run("recreated without the volume of "+missing, func(t *testing.T) {
 			e.recreateWithout(t, top.group, missing)
 			g := e.waitGroup(t, top.group, "blocked", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-				return g.Status.Phase == v1alpha1.PhaseBlocked && strings.Contains(g.Status.Reason, missing+" is missing and may hold newer commits")
+				return g.Status.Phase == v1alpha1.PhaseBlocked &&
+					strings.Contains(g.Status.Reason, missing+" is missing and may hold newer commits")
 			})
 			e.plugin(t, time.Minute, "status", top.group, "-n", namespace)
 			targets := advice.ForceTargets(g.Status.Reason)
 			if len(targets) == 0 || targets[0] == missing {
 				t.Fatalf("no way out: %s", g.Status.Reason)
 			}
-			e.plugin(t, 3*time.Minute, "failover", top.group, "-n", namespace, "--to", targets[0], "--allow-data-loss=unlimited", "--yes", "--confirm", top.group).must(t, 0)
+			e.plugin(t, 3*time.Minute, "failover", top.group, "-n", namespace, "--to", targets[0],
+				"--allow-data-loss=unlimited", "--yes", "--confirm", top.group).must(t, 0)
 			// The forced failover has left the third replica behind, and only a person gives up its copy.
-			third := slices.DeleteFunc(g.ReplicaNames(), func(name string) bool { return name == missing || name == targets[0] })[0]
-			e.plugin(t, 3*time.Minute, "reinit", top.group, third, "-n", namespace, "--yes", "--confirm", top.group).must(t, 0)
+			third := slices.DeleteFunc(g.ReplicaNames(), func(name string) bool {
+				return name == missing || name == targets[0]
+			})[0]
+			e.plugin(
+				t, 3*time.Minute, "reinit", top.group, third, "-n", namespace, "--yes", "--confirm", top.group,
+			).must(t, 0)
 			e.waitGroup(t, top.group, "healthy", 3*time.Minute, healthy)
 			hasRow(t, top.group)
 		}) {
@@ -149,9 +175,12 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 		e.waitGroup(t, top.group, "backed up", 3*time.Minute, backedUp)
 		of := v1alpha1.LabelInstance + "=" + top.group
 		e.kubectl(t, "delete", "pvc,pod", "-n", namespace, "-l", of, "--wait=false").must(t, 0)
-		g := e.waitGroup(t, top.group, "blocked without a copy", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return g.Status.Phase == v1alpha1.PhaseBlocked && strings.HasPrefix(g.Status.Reason, "no copy of again is left") && g.Status.ReadyReplicas == "0/3"
-		})
+		g := e.waitGroup(t, top.group, "blocked without a copy", 4*time.Minute,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return g.Status.Phase == v1alpha1.PhaseBlocked &&
+					strings.HasPrefix(g.Status.Reason, "no copy of again is left") &&
+					g.Status.ReadyReplicas == "0/3"
+			})
 		e.plugin(t, time.Minute, "status", top.group, "-n", namespace)
 		_, command, _ := strings.Cut(g.Status.Reason, "Restore a backup: kubectl mssql ")
 		command, _, _ = strings.Cut(command, "\n")
@@ -171,10 +200,16 @@ func (e *env) recreateWithout(t *testing.T, group, replica string) {
 	e.kubectl(t, "delete", "sqlag", group, "-n", namespace).must(t, 0)
 	eventually(t, "rid of the old pods", time.Second, 3*time.Minute, func() bool {
 		var pods corev1.PodList
-		return e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: group}) == nil && len(pods.Items) == 0
+		return e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
+			v1alpha1.LabelInstance: group,
+		}) == nil &&
+			len(pods.Items) == 0
 	})
 	e.kubectl(t, "delete", "pvc", "data-"+replica, "-n", namespace).must(t, 0)
-	if err := e.client.Create(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}, Spec: g.Spec}); err != nil {
+	if err := e.client.Create(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group},
+		Spec:       g.Spec,
+	}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -182,22 +217,28 @@ func (e *env) recreateWithout(t *testing.T, group, replica string) {
 // waitInRule waits until the group is healthy with the replica in its commit rule.
 func (s *scene) waitInRule(t *testing.T, replica string) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "healthy with "+replica+" in the commit rule", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.CommitRule != nil && slices.Contains(g.Status.CommitRule.Set, replica)
-	})
+	s.e.waitGroup(t, s.group, "healthy with "+replica+" in the commit rule",
+		4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.CommitRule != nil && slices.Contains(g.Status.CommitRule.Set, replica)
+		})
 }
 
 func (e *env) claimOfReplica(t *testing.T, replica string) *corev1.PersistentVolumeClaim {
 	t.Helper()
 	claim := &corev1.PersistentVolumeClaim{}
-	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "data-" + replica}, claim); err != nil {
+	if err := e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: namespace,
+		Name:      "data-" + replica,
+	}, claim); err != nil {
 		t.Fatal(err)
 	}
 	return claim
 }
 
 func shownReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.ReplicaStatus {
-	if i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+		return r.Name == name
+	}); i >= 0 {
 		return g.Status.ReplicaStatuses[i]
 	}
 	return v1alpha1.ReplicaStatus{}
@@ -214,5 +255,9 @@ func shownCondition(list []metav1.Condition, kind string) metav1.Condition {
 func (e *env) pinVolume(t *testing.T, volume, node string) {
 	t.Helper()
 	e.kubectl(t, "patch", "pv", volume, "--type", "merge", "-p", fmt.Sprintf(
-		`{"spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":%q,"operator":"In","values":[%q]}]}]}}}}`, corev1.LabelHostname, node)).must(t, 0)
+		`{"spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":%q,"operator":"In","values":[%q]}]}]}}}}`,
+		corev1.LabelHostname,
+		node,
+	)).
+		must(t, 0)
 }

@@ -62,7 +62,8 @@ func TestMain(m *testing.M) {
 
 func run(m *testing.M) (code int, err error) {
 	if name := os.Getenv("SQLSERVER_IMAGE"); name != "" && os.Getenv("ACCEPT_EULA") != "Y" {
-		return 1, fmt.Errorf("%s starts only if you accept Microsoft's license terms (https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", name)
+		return 1, fmt.Errorf("%s starts only if you accept Microsoft's license terms "+
+			"(https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", name)
 	}
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Minute)
@@ -160,7 +161,8 @@ func buildWriter(ctx context.Context, dir string) (string, error) {
 	err = image.Build(f, image.Options{
 		Tags:       []string{writerImage},
 		Files:      []image.File{{Path: "/writer", Source: binary, Mode: 0o755}},
-		Entrypoint: []string{"/writer"}, User: "65532:65532",
+		Entrypoint: []string{"/writer"},
+		User:       "65532:65532",
 	})
 	return archive, err
 }

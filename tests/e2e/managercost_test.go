@@ -35,23 +35,49 @@ type cost struct {
 // costs are those of one build. Of the two secondaries, the higher figures count.
 type costs struct{ acting, standby, primary, secondary cost }
 
-// figures are the rows of the report. A ratio above its limit is a regression and fails the run; one above its goal is only noted.
+// figures are the rows of the report. A ratio above its limit is a regression and fails the run; one
+// above its goal is only noted.
 var figures = []struct {
 	name        string
 	of          func(costs) float64
 	goal, limit float64
 }{
-	{name: "both controllers, ms a minute", of: func(c costs) float64 { return c.acting.processor + c.standby.processor }, goal: 0.5, limit: 1},
-	{name: "acting controller, ms a minute", of: func(c costs) float64 { return c.acting.processor }, goal: 0, limit: 0},
-	{name: "standby controller, ms a minute", of: func(c costs) float64 { return c.standby.processor }, goal: 0, limit: 0},
-	{name: "manager of the primary, ms a minute", of: func(c costs) float64 { return c.primary.processor }, goal: 0.5, limit: 1},
-	{name: "manager of a secondary, ms a minute", of: func(c costs) float64 { return c.secondary.processor }, goal: 0.5, limit: 1},
+	{
+		name:  "both controllers, ms a minute",
+		of:    func(c costs) float64 { return c.acting.processor + c.standby.processor },
+		goal:  0.5,
+		limit: 1,
+	},
+	{
+		name:  "acting controller, ms a minute",
+		of:    func(c costs) float64 { return c.acting.processor },
+		goal:  0,
+		limit: 0,
+	},
+	{
+		name:  "standby controller, ms a minute",
+		of:    func(c costs) float64 { return c.standby.processor },
+		goal:  0,
+		limit: 0,
+	},
+	{
+		name:  "manager of the primary, ms a minute",
+		of:    func(c costs) float64 { return c.primary.processor },
+		goal:  0.5,
+		limit: 1,
+	},
+	{
+		name:  "manager of a secondary, ms a minute",
+		of:    func(c costs) float64 { return c.secondary.processor },
+		goal:  0.5,
+		limit: 1,
+	},
 	{name: "manager of the primary, MiB", of: func(c costs) float64 { return c.primary.memory }, goal: 0.7, limit: 1},
 	{name: "manager of a secondary, MiB", of: func(c costs) float64 { return c.secondary.memory }, goal: 0.7, limit: 1},
 }
 
-// The controllers and instance managers with one group at rest, which has a declared database and login and backups. Release
-// 0.3.0 and the present build take turns, each with an installation and a group of its own.
+// The controllers and instance managers with one group at rest, which has a declared database and login and backups.
+// Release 0.3.0 and the present build take turns, each with an installation and a group of its own.
 func TestManagerCost(t *testing.T) {
 	e, text := shared, os.Getenv("KUBECTL_MSSQL_BENCH_MANAGER")
 	if text == "" || !e.local() {
@@ -74,7 +100,10 @@ func TestManagerCost(t *testing.T) {
 		before = append(before, old.costsAtRest(t, fmt.Sprintf("release%d", i), d))
 		now = append(now, e.costsAtRest(t, fmt.Sprintf("present%d", i), d))
 	}
-	rows := []string{"| At rest | " + base.version + " | This build | Ratio | Goal |", "| --- | --- | --- | --- | --- |"}
+	rows := []string{
+		"| At rest | " + base.version + " | This build | Ratio | Goal |",
+		"| --- | --- | --- | --- | --- |",
+	}
 	for _, f := range figures {
 		was := mean(before, f.of)
 		is := mean(now, f.of)
@@ -135,7 +164,8 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 	}
 	t.Logf("%s: %+.1f; 1,000 P-256 verifications take %s", group, c, verificationTime(t))
 	if g := e.group(t, group); !backedUp(g) || g.Status.PrimaryReplica != primary || e.pace(t)["groups_resting"] != 1 {
-		t.Errorf("the group was not at rest: it is %s (%s) with the primary %s", g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica)
+		t.Errorf("the group was not at rest: it is %s (%s) with the primary %s",
+			g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica)
 	}
 	e.kubectl(t, "-n", namespace, "delete", "sqllogin,sqldb", group, "--timeout=50s").must(t, 0)
 	e.kubectl(t, "-n", namespace, "delete", "sqlserveravailabilitygroup", group, "--timeout=50s").must(t, 0)
@@ -146,18 +176,29 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 // groupAtRest creates a group of three with the default log interval, and returns its pods once its setup has ended.
 func (e *env) groupAtRest(t *testing.T, group string) []corev1.Pod {
 	t.Helper()
-	e.ensureGroup(t, topology{group: group, flags: []string{"--replicas", "3", "--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret", storeSecret}, secondaries: 2})
+	e.ensureGroup(t, topology{
+		group: group,
+		flags: []string{
+			"--replicas", "3", "--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret",
+			storeSecret,
+		},
+		secondaries: 2,
+	})
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}}
 	database.Spec.ServerRef.Name = group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {
 		t.Fatal(err)
 	}
 	e.kubectl(t, "-n", namespace, "wait", "sqldb/"+group, "--for=condition=Ready", "--timeout=50s").must(t, 0)
-	e.plugin(t, 2*time.Minute, "login", "add", group, group, "-n", namespace, "--yes", "--database", group, "--role", "db_datareader").must(t, 0)
+	e.plugin(t, 2*time.Minute, "login", "add", group, group, "-n", namespace, "--yes", "--database", group, "--role",
+		"db_datareader").must(t, 0)
 	e.waitGroup(t, group, "backed up", 3*time.Minute, backedUp)
 	pods := make([]corev1.Pod, 3)
 	for i := range pods {
-		if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: fmt.Sprintf("%s-%d", group, i)}, &pods[i]); err != nil {
+		if err := e.client.Get(t.Context(), client.ObjectKey{
+			Namespace: namespace,
+			Name:      fmt.Sprintf("%s-%d", group, i),
+		}, &pods[i]); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -174,7 +215,9 @@ func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each f
 	}
 	_ = wait.PollUntilContextTimeout(t.Context(), scrapeEvery, d, true, func(ctx context.Context) (bool, error) {
 		for _, pod := range pods {
-			_, err := c.CoreV1().Pods(namespace).ProxyGet("http", pod.Name, strconv.Itoa(v1alpha1.PortProbes), "/metrics", nil).DoRaw(ctx)
+			_, err := c.CoreV1().Pods(namespace).
+				ProxyGet("http", pod.Name, strconv.Itoa(v1alpha1.PortProbes), "/metrics", nil).
+				DoRaw(ctx)
 			if deadline, _ := ctx.Deadline(); err != nil && time.Until(deadline) > time.Second {
 				t.Errorf("cannot read the metrics of %s: %v", pod.Name, err)
 			}
@@ -184,13 +227,15 @@ func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each f
 	})
 }
 
-// productProcess finds the controller or instance manager of a pod. The containers of the local cluster are processes of this machine.
+// productProcess finds the controller or instance manager of a pod. The containers of the local cluster
+// are processes of this machine.
 func productProcess(t *testing.T, pod corev1.Pod) int {
 	t.Helper()
 	dirs, _ := filepath.Glob("/proc/[0-9]*")
 	for _, dir := range dirs {
 		command, _ := os.ReadFile(dir + "/cmdline") //nolint:gosec // a process may have ended
-		if !bytes.Contains(command, []byte("\x00instance\x00run")) && !bytes.Contains(command, []byte("\x00controller\x00run")) {
+		if !bytes.Contains(command, []byte("\x00instance\x00run")) &&
+			!bytes.Contains(command, []byte("\x00controller\x00run")) {
 			continue
 		}
 		// The kubelet names a pod's cgroup after its UID, with underscores under systemd.

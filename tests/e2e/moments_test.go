@@ -34,7 +34,9 @@ func (s *scene) watchFor(t *testing.T, d time.Duration, otherwise string, holds 
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
-	err := wait.PollUntilContextCancel(ctx, 250*time.Millisecond, true, func(context.Context) (bool, error) { return !holds(), nil })
+	err := wait.PollUntilContextCancel(ctx, 250*time.Millisecond, true, func(context.Context) (bool, error) {
+		return !holds(), nil
+	})
 	if err == nil {
 		t.Fatal(otherwise)
 	}
@@ -49,25 +51,28 @@ func (s *scene) waitGranted(t *testing.T, epoch int64) {
 // waitPublished waits until a role change is over, and names the primary.
 func (s *scene) waitPublished(t *testing.T) string {
 	t.Helper()
-	s.waitAuthority(t, "end of the operation", 3*time.Minute, func(a ag.Authority) bool { return a.Operation == nil && !a.Holder.Zero() })
+	s.waitAuthority(t, "end of the operation", 3*time.Minute, func(a ag.Authority) bool {
+		return a.Operation == nil && !a.Holder.Zero()
+	})
 	return s.authority(t).Holder.Replica
 }
 
 // waitMovedOrBlocked waits for a failover, or for the word that there will be none.
 func (s *scene) waitMovedOrBlocked(t *testing.T) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "failed over or blocked", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		if s.moved(g) {
-			return true
-		}
-		for _, c := range g.Status.Conditions {
-			if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
-				s.timeline.note("blocked: %s", c.Message)
+	s.e.waitGroup(t, s.group, "failed over or blocked", 2*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			if s.moved(g) {
 				return true
 			}
-		}
-		return false
-	})
+			for _, c := range g.Status.Conditions {
+				if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
+					s.timeline.note("blocked: %s", c.Message)
+					return true
+				}
+			}
+			return false
+		})
 }
 
 // waitRestarted waits until the kubelet has started the container of a replica anew.
@@ -78,9 +83,10 @@ func (s *scene) waitRestarted(t *testing.T, replica string) {
 		err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &p)
 		return err == nil && restarts(&p) > s.restarts[replica] && p.Status.ContainerStatuses[0].State.Running != nil
 	}
-	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 2*time.Minute, true, func(context.Context) (bool, error) {
-		return again(), nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 2*time.Minute, true,
+		func(context.Context) (bool, error) {
+			return again(), nil
+		})
 	if err != nil {
 		t.Fatalf("the container of %s was not started anew", replica)
 	}
@@ -93,7 +99,9 @@ func (s *scene) catch(t *testing.T, moment moment, then func(context.Context) er
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
-	w, err := s.e.quick.Watch(ctx, &coordinationv1.LeaseList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": v1alpha1.LeaseName(s.group)})
+	w, err := s.e.quick.Watch(ctx, &coordinationv1.LeaseList{}, client.InNamespace(namespace), client.MatchingFields{
+		"metadata.name": v1alpha1.LeaseName(s.group),
+	})
 	if err != nil {
 		t.Fatalf("watch the record: %v", err)
 	}
@@ -129,25 +137,33 @@ type moment struct {
 
 // inPhase is while the role change is in that phase.
 func inPhase(p ag.OperationPhase) moment {
-	return moment{name: "phase " + string(p), is: func(_ *scene, a ag.Authority) bool { return a.Operation != nil && a.Operation.Phase == p }}
+	return moment{
+		name: "phase " + string(p),
+		is:   func(_ *scene, a ag.Authority) bool { return a.Operation != nil && a.Operation.Phase == p },
+	}
 }
 
 // arrived is when the new primary is PRIMARY, and clients are not led to it yet.
 func arrived() moment {
-	return moment{name: "arrived", is: func(s *scene, a ag.Authority) bool {
-		return a.Epoch > s.epoch && (a.Operation == nil || a.Operation.Phase == ag.PhasePublishing)
-	}}
+	return moment{
+		name: "arrived",
+		is: func(s *scene, a ag.Authority) bool {
+			return a.Epoch > s.epoch && (a.Operation == nil || a.Operation.Phase == ag.PhasePublishing)
+		},
+	}
 }
 
 // says checks what the status screen says, and its exit code.
 func (s *scene) says(t *testing.T, verdict string, code int) {
 	t.Helper()
-	// The status says that writes work only when a pass has seen it, and a pass waits for a silent replica for some seconds.
+	// The status says that writes work only when a pass has seen it, and a pass waits for a silent
+	// replica for some seconds.
 	var r result
-	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Second, true, func(context.Context) (bool, error) {
-		r = s.e.plugin(t, 30*time.Second, "status", s.group, "-n", namespace, "--exit-code")
-		return r.code == code && strings.Contains(strings.ToLower(r.stdout), verdict), nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Second, true,
+		func(context.Context) (bool, error) {
+			r = s.e.plugin(t, 30*time.Second, "status", s.group, "-n", namespace, "--exit-code")
+			return r.code == code && strings.Contains(strings.ToLower(r.stdout), verdict), nil
+		})
 	if err != nil {
 		t.Errorf("status ends with %d, want %d and the word %s", r.code, code, verdict)
 	}

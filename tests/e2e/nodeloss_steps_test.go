@@ -35,14 +35,18 @@ type moving struct {
 
 func (e *env) createMoving(t *testing.T, name, class, node string) *moving {
 	t.Helper()
-	manifest := e.plugin(t, time.Minute, append([]string{"create", "instance", name, "-n", namespace, "--edition", "Standard", "--move-on-node-loss", "--accept-eula",
-		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--storage-class", class, "--cpu", "10m", "--dry-run=client", "-o", "yaml"},
+	manifest := e.plugin(t, time.Minute, append([]string{
+		"create", "instance", name, "-n", namespace, "--edition", "Standard", "--move-on-node-loss", "--accept-eula",
+		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--storage-class", class,
+		"--cpu", "10m", "--dry-run=client", "-o", "yaml",
+	},
 		backupFlags()...)...).must(t, 0).stdout
 	// The toleration shortens the wait for the eviction of a pod whose manager still responds.
 	placement := fmt.Sprintf(`spec: {nodeLoss: {afterSeconds: %.0f}, terminationGracePeriodSeconds: 30,
   tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}],
   affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
-    {weight: 100, preference: {matchFields: [{key: metadata.name, operator: In, values: [%s]}]}}]}}}`, moveAfter.Seconds(), node)
+    {weight: 100, preference: {matchFields: [{key: metadata.name, operator: In, values: [%s]}]}}]}}}`,
+		moveAfter.Seconds(), node)
 	var i v1alpha1.SQLServerInstance
 	for _, text := range []string{manifest, placement} {
 		if err := yaml.UnmarshalStrict([]byte(text), &i); err != nil {
@@ -60,7 +64,9 @@ func (m *moving) write(t *testing.T, databases ...string) {
 	t.Helper()
 	var i v1alpha1.SQLServerInstance
 	m.when(t, "running", func(ctx context.Context) bool {
-		return m.get(ctx, m.name, &i) == nil && i.Status.Phase == v1alpha1.PhaseRunning && m.get(ctx, i.ReplicaName(), &m.first) == nil
+		return m.get(ctx, m.name, &i) == nil &&
+			i.Status.Phase == v1alpha1.PhaseRunning &&
+			m.get(ctx, i.ReplicaName(), &m.first) == nil
 	})
 	if m.first.Spec.NodeName != m.node {
 		t.Fatalf("%s runs on %s instead of %s", m.name, m.first.Spec.NodeName, m.node)
@@ -69,7 +75,10 @@ func (m *moving) write(t *testing.T, databases ...string) {
 	m.managerPID = processesOf(t, m.e.containerID(t, m.first.Name))[0]
 	secret, key := i.Spec.SAPasswordSecret(m.name)
 	start := func(name, node, host, database string) *writer {
-		return m.e.runWriter(t, m.name, m.name+"-"+name, node, "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
+		return m.e.runWriter(t, m.name, m.name+"-"+name, node, "/secret", &corev1.SecretVolumeSource{
+			SecretName: secret,
+			Items:      []corev1.KeyToPath{{Key: key, Path: "password"}},
+		},
 			"-server", fmt.Sprintf("%s:%d", host, v1alpha1.PortTDS), "-database", database, "-interval", "150ms")
 	}
 	for _, database := range databases {
@@ -127,28 +136,34 @@ func (m *moving) claim(ctx context.Context) (c corev1.PersistentVolumeClaim) {
 func (m *moving) detached(ctx context.Context) bool {
 	var all storagev1.VolumeAttachmentList
 	volume := m.claim(ctx).Spec.VolumeName
-	return volume != "" && m.e.quick.List(ctx, &all) == nil && !slices.ContainsFunc(all.Items, func(a storagev1.VolumeAttachment) bool {
-		return a.Spec.NodeName == m.node && *a.Spec.Source.PersistentVolumeName == volume
-	})
+	return volume != "" &&
+		m.e.quick.List(ctx, &all) == nil &&
+		!slices.ContainsFunc(all.Items, func(a storagev1.VolumeAttachment) bool {
+			return a.Spec.NodeName == m.node && *a.Spec.Source.PersistentVolumeName == volume
+		})
 }
 
 // waitBackedUp waits until each database can be restored, and marks that moment.
 func (m *moving) waitBackedUp(t *testing.T) {
 	t.Helper()
 	for database := range m.writers {
-		eventually(t, "backed up", 5*time.Second, 4*time.Minute, func() bool { return len(m.e.windows(t, m.name, database)) > 0 })
+		eventually(t, "backed up", 5*time.Second, 4*time.Minute, func() bool {
+			return len(m.e.windows(t, m.name, database)) > 0
+		})
 	}
 	m.began = m.writers["orders"].mark(t)
 }
 
-// checkRows finds each acknowledged row on the new server, no write of the old one since the move, and no hole in the backups.
+// checkRows finds each acknowledged row on the new server, no write of the old one since the move, and no
+// hole in the backups.
 func (m *moving) checkRows(t *testing.T) {
 	var pod corev1.Pod
 	if err := m.get(t.Context(), m.first.Name, &pod); err != nil {
 		t.Fatal(err)
 	}
 	if m.local != nil {
-		if m.local.check(t).LastAck.After(pod.CreationTimestamp.Add(time.Second)) && m.name != "frozen" { // a frozen client reads its last answer late
+		// a frozen client reads its last answer late
+		if m.local.check(t).LastAck.After(pod.CreationTimestamp.Add(time.Second)) && m.name != "frozen" {
 			t.Error("the old server has acknowledged a write after the creation of the new pod")
 		}
 	}

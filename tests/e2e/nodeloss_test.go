@@ -19,7 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
-// Instances leave nodes that are lost in five ways. No node gets a taint, so they share Kubernetes' wait of six minutes.
+// Instances leave nodes that are lost in five ways. No node gets a taint, so they share Kubernetes' wait
+// of six minutes.
 func TestNodeLoss(t *testing.T) {
 	e := suite(t, "nodeloss", needsProcesses, needsServerFaults)
 	ctx := t.Context()
@@ -31,7 +32,8 @@ func TestNodeLoss(t *testing.T) {
 		}
 	}
 	must(c.AttachVolumes(ctx), e.detachingClass(ctx, "fencing", csi.DetachRevokes, true),
-		e.detachingClass(ctx, "unvouched", csi.DetachIgnored, false), e.detachingClass(ctx, "untrue", csi.DetachIgnored, true))
+		e.detachingClass(ctx, "unvouched", csi.DetachIgnored, false),
+		e.detachingClass(ctx, "untrue", csi.DetachIgnored, true))
 	e.startStore(t)
 	addNode := func() string {
 		node, err := c.AddNode(ctx)
@@ -64,11 +66,17 @@ func TestNodeLoss(t *testing.T) {
 	must(c.Kill(ctx, killed.node))
 	notReady := killed.when(t, "NotReady", killed.nodeNotReady)
 	share := killed.when(t, "without its pod", killed.podGone).Sub(notReady) - moveAfter
-	must(c.Freeze(ctx, frozen.node), c.Partition(ctx, cut.node, cluster.Cut{From: cluster.PeerAll}), c.StopKubelet(ctx, kubelet.node),
-		c.Kill(ctx, deleted.node), e.client.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: deleted.node}}))
+	must(c.Freeze(ctx, frozen.node), c.Partition(ctx, cut.node, cluster.Cut{From: cluster.PeerAll}),
+		c.StopKubelet(ctx, kubelet.node),
+		c.Kill(ctx, deleted.node), e.client.Delete(ctx, &corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{Name: deleted.node},
+		}))
 	killController := func() {
 		var acting *corev1.Pod
-		eventually(t, "led by a controller", 100*time.Millisecond, time.Minute, func() bool { acting = e.actingController(t); return workload.Ready(acting) })
+		eventually(t, "led by a controller", 100*time.Millisecond, time.Minute, func() bool {
+			acting = e.actingController(t)
+			return workload.Ready(acting)
+		})
 		_, id, _ := strings.Cut(acting.Status.ContainerStatuses[0].ContainerID, "://")
 		must(syscall.Kill(processesOf(t, id)[0], syscall.SIGKILL))
 		e.kubectl(t, "-n", acting.Namespace, "delete", "pod", acting.Name).must(t, 0) // a new one has no back-off
@@ -105,7 +113,9 @@ func TestNodeLoss(t *testing.T) {
 		}
 	})
 	t.Run("the manager ends a server whose volume is gone", func(t *testing.T) {
-		eventually(t, "without the old processes", time.Second, time.Minute, func() bool { return syscall.Kill(kubelet.managerPID, 0) != nil })
+		eventually(t, "without the old processes", time.Second, time.Minute, func() bool {
+			return syscall.Kill(kubelet.managerPID, 0) != nil
+		})
 	})
 	must(c.Thaw(ctx, frozen.node), c.Heal(ctx, cut.node), c.Start(ctx, kubelet.node), c.Start(ctx, killed.node))
 	// they have died with their nodes
@@ -114,7 +124,10 @@ func TestNodeLoss(t *testing.T) {
 	for _, m := range safe {
 		t.Run(m.name, func(t *testing.T) {
 			m.when(t, "avoiding its old node", func(context.Context) bool {
-				return strings.Contains(m.claim(ctx).Annotations[v1alpha1.AnnotationMounts], `"`+m.node+`"`) // all nodes share one boot ID
+				return strings.Contains(
+					m.claim(ctx).Annotations[v1alpha1.AnnotationMounts],
+					`"`+m.node+`"`,
+				) // all nodes share one boot ID
 			})
 			m.checkRows(t)
 		})
@@ -149,7 +162,11 @@ func (e *env) loseMostNodes(t *testing.T, c *cluster.Local, own string, others .
 
 func (e *env) detachingClass(ctx context.Context, name, detach string, vouched bool) error {
 	return e.client.Create(ctx, &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationDetachFences: fmt.Sprint(vouched)}},
-		Provisioner: csi.DriverName, Parameters: map[string]string{csi.ParameterDetach: detach},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        name,
+			Annotations: map[string]string{v1alpha1.AnnotationDetachFences: fmt.Sprint(vouched)},
+		},
+		Provisioner: csi.DriverName,
+		Parameters:  map[string]string{csi.ParameterDetach: detach},
 	})
 }

@@ -85,7 +85,13 @@ type answer struct {
 func (s *scene) watch(t *testing.T) *onlooker {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
-	o := &onlooker{s: s, node: s.e.podNode(t, s.client.name), service: s.e.group(t, s.group).ListenerName(), stop: stop, slots: make(chan struct{}, 4)}
+	o := &onlooker{
+		s:       s,
+		node:    s.e.podNode(t, s.client.name),
+		service: s.e.group(t, s.group).ListenerName(),
+		stop:    stop,
+		slots:   make(chan struct{}, 4),
+	}
 	o.done.Go(func() {
 		for {
 			o.slots <- struct{}{} // a slow answer does not hold the next look up
@@ -114,7 +120,8 @@ func (o *onlooker) listen(ctx context.Context) {
 	last := ""
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		if err := o.s.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.s.group}, g); err != nil || g.Status.Waiting == nil {
+		if err := o.s.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.s.group}, g); err != nil ||
+			g.Status.Waiting == nil {
 			return
 		}
 		if what := g.Status.Waiting.For; what != last {
@@ -135,7 +142,13 @@ func (o *onlooker) hurried() bool {
 // ask runs the plugin's own code in this process, as the binary would.
 func (o *onlooker) ask(ctx context.Context, args ...string) answer {
 	var out, errOut bytes.Buffer
-	streams := &iostreams.IOStreams{In: &bytes.Buffer{}, Out: &out, ErrOut: &errOut, Color: iostreams.ColorNever, Width: 100}
+	streams := &iostreams.IOStreams{
+		In:     &bytes.Buffer{},
+		Out:    &out,
+		ErrOut: &errOut,
+		Color:  iostreams.ColorNever,
+		Width:  100,
+	}
 	began := time.Now()
 	args = append(args, "-n", namespace, "--kubeconfig", o.s.e.cluster.Kubeconfig())
 	code := cli.Execute(ctx, cli.NewRoot("kubectl-mssql", streams), streams, args)
@@ -160,11 +173,13 @@ func (o *onlooker) take(ctx context.Context) {
 	if l.document.Phase == string(v1alpha1.PhaseHealthy) && !silent.IsZero() && l.began.Sub(silent) > unnoticed {
 		// The answer rests on what was there a moment ago: it is wrong when that still holds.
 		if again := o.silentSince(ctx); again.Equal(silent) && !o.ledElsewhere(ctx, l.document.Primary) {
-			wrong = append(wrong, fmt.Sprintf("the status says Healthy, and no write was acknowledged for %s", l.ended.Sub(silent).Round(time.Second)))
+			wrong = append(wrong, fmt.Sprintf("the status says Healthy, and no write was acknowledged for %s",
+				l.ended.Sub(silent).Round(time.Second)))
 		}
 	}
 	if said := o.falseAllClear(ctx, l, silent); said != "" {
-		wrong = append(wrong, fmt.Sprintf("%s, and no write was acknowledged for %s", said, l.began.Sub(silent).Round(100*time.Millisecond)))
+		wrong = append(wrong, fmt.Sprintf("%s, and no write was acknowledged for %s",
+			said, l.began.Sub(silent).Round(100*time.Millisecond)))
 	}
 	o.record(l, wrong)
 }
@@ -176,10 +191,14 @@ func (o *onlooker) falseAllClear(ctx context.Context, l look, lastAck time.Time)
 	if d.Writable || strings.Contains(l.screen.out, "writes OK") {
 		said = append(said, "the status says writes OK")
 	}
-	if slices.ContainsFunc(d.Conditions, func(c status.Condition) bool { return c.Type == v1alpha1.ConditionAvailable && c.Status == "True" }) {
+	if slices.ContainsFunc(d.Conditions, func(c status.Condition) bool {
+		return c.Type == v1alpha1.ConditionAvailable && c.Status == "True"
+	}) {
 		said = append(said, "Available is True")
 	}
-	attended := d.Operator != nil && d.Operator.Ready > 0 && (d.Operator.Silent == nil || *d.Operator.Silent <= heartbeat.Seconds())
+	attended := d.Operator != nil &&
+		d.Operator.Ready > 0 &&
+		(d.Operator.Silent == nil || *d.Operator.Silent <= heartbeat.Seconds())
 	o.mu.Lock()
 	if until := l.ended.Add(reconnect); (len(said) == 0 || !attended) && until.After(o.excused) {
 		o.excused = until
@@ -200,7 +219,8 @@ func (o *onlooker) falseAllClear(ctx context.Context, l look, lastAck time.Time)
 func (o *onlooker) ledElsewhere(ctx context.Context, primary string) bool {
 	addresses, ok := proxyRules(ctx, o.node, o.service)
 	if to := o.s.named(addresses); ok && to != "["+primary+"]" {
-		o.s.timeline.note("the rules of %s lead to %s, the primary is %s: kube-proxy has not followed", o.node, to, primary)
+		o.s.timeline.note("the rules of %s lead to %s, the primary is %s: kube-proxy has not followed",
+			o.node, to, primary)
 		return true
 	}
 	return false
@@ -282,7 +302,12 @@ func firstOf(s string) string {
 func (l *look) judge() []string {
 	var wrong []string
 	complain := func(format string, args ...any) { wrong = append(wrong, fmt.Sprintf(format, args...)) }
-	for what, a := range map[string]answer{"status": l.status, "the screen": l.screen, "the dry run": l.dry, "the dry run's screen": l.dryScreen} {
+	for what, a := range map[string]answer{
+		"status":               l.status,
+		"the screen":           l.screen,
+		"the dry run":          l.dry,
+		"the dry run's screen": l.dryScreen,
+	} {
 		if a.took > answerLimit {
 			complain("%s took %s", what, a.took.Round(100*time.Millisecond))
 		}
@@ -370,11 +395,12 @@ func (l *look) judgePlan(complain func(string, ...any)) {
 // with pauses of up to a minute.
 func (o *onlooker) lastLook(t *testing.T) {
 	t.Helper()
-	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 90*time.Second, true, func(context.Context) (bool, error) {
-		o.mu.Lock()
-		defer o.mu.Unlock()
-		return o.end.document.Phase == string(v1alpha1.PhaseHealthy) && o.end.plan.To != "", nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 90*time.Second, true,
+		func(context.Context) (bool, error) {
+			o.mu.Lock()
+			defer o.mu.Unlock()
+			return o.end.document.Phase == string(v1alpha1.PhaseHealthy) && o.end.plan.To != "", nil
+		})
 	if err != nil {
 		t.Errorf("the last look does not say Healthy with a candidate: %s", o.end.summary())
 	}
@@ -399,7 +425,9 @@ func (o *onlooker) finish(t *testing.T, told []string) {
 	}
 	for _, words := range told {
 		words = strings.ToLower(strings.ReplaceAll(words, "{primary}", o.s.primary))
-		if said := o.said.String(); !slices.ContainsFunc(strings.Split(words, "|"), func(w string) bool { return strings.Contains(said, w) }) {
+		if said := o.said.String(); !slices.ContainsFunc(strings.Split(words, "|"), func(w string) bool {
+			return strings.Contains(said, w)
+		}) {
 			t.Errorf("nobody was ever told %q", words)
 		}
 	}

@@ -22,10 +22,11 @@ const operatorGoal = 0.5
 type outageParts struct {
 	// server is from FAILOVER until the first database has recovered.
 	server float64
-	// operator is the rest of the time until the new primary has its label. It begins with the last commit before a switchover,
-	// or when the pod's status shows a crash.
+	// operator is the rest of the time until the new primary has its label. It begins with the last commit before a
+	// switchover, or when the pod's status shows a crash.
 	operator float64
-	// others is what remains of the outage: the kubelet's report of the crash, the Service's route, and the client's login.
+	// others is what remains of the outage: the kubelet's report of the crash, the Service's route, and
+	// the client's login.
 	others float64
 }
 
@@ -40,8 +41,11 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	stop := func() {}
 	o.lose = func(t *testing.T, in *scene) {
 		s = in
-		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: s.group},
-			&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}}) // otherwise it needs a cache that has caught up with etcd
+		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{
+			v1alpha1.LabelInstance: s.group,
+		},
+			// otherwise it needs a cache that has caught up with etcd
+			&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +56,9 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 				case !ok || primary != "":
 				case pod.Name != s.primary && pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary:
 					labeled, primary = time.Now(), pod.Name
-				case pod.Name == s.primary && began.IsZero() && (restarts(pod) > s.restarts[pod.Name] || pod.Status.ContainerStatuses[0].State.Running == nil):
+				case pod.Name == s.primary &&
+					began.IsZero() &&
+					(restarts(pod) > s.restarts[pod.Name] || pod.Status.ContainerStatuses[0].State.Running == nil):
 					began = time.Now()
 				}
 			}
@@ -68,7 +74,9 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	if began.IsZero() || primary == "" {
 		t.Fatalf("the watch has missed the beginning (%v) or the new primary (%q)", began, primary)
 	}
-	p.server = roleChange(t, e.kubectl(t, "-n", namespace, "logs", primary, "--since-time", began.Add(-time.Second).UTC().Format(time.RFC3339)).must(t, 0).stdout)
+	p.server = roleChange(t, e.kubectl(
+		t, "-n", namespace, "logs", primary, "--since-time", began.Add(-time.Second).UTC().Format(time.RFC3339),
+	).must(t, 0).stdout)
 	p.operator = labeled.Sub(began).Seconds() - p.server
 	p.others = gap - p.server - p.operator
 	t.Logf("%.2f s: %+.2f", gap, p)
@@ -84,7 +92,9 @@ func (r report) longest() (longest gap) {
 	return longest
 }
 
-var roleChangeLines = regexp.MustCompile(`(?m)^(\S+ \S+) .* to 'RESOLVING_PENDING_FAILOVER'(?s:.*?)^(\S+ \S+) .*Recovery is complete`)
+var roleChangeLines = regexp.MustCompile(
+	`(?m)^(\S+ \S+) .* to 'RESOLVING_PENDING_FAILOVER'(?s:.*?)^(\S+ \S+) .*Recovery is complete`,
+)
 
 // roleChange returns the seconds that a promotion took, by the server's error log.
 func roleChange(t *testing.T, log string) float64 {
@@ -111,7 +121,9 @@ func partsRow(name string, all []outageParts) string {
 		return values[len(values)/2]
 	}
 	own := median(func(p outageParts) float64 { return p.operator })
-	return fmt.Sprintf("| %s | %.2f s | %.2f s | ≤ %g s, %s | %.2f s |", name, median(func(p outageParts) float64 { return p.server }),
+	return fmt.Sprintf("| %s | %.2f s | %.2f s | ≤ %g s, %s | %.2f s |", name, median(func(p outageParts) float64 {
+		return p.server
+	}),
 		own, operatorGoal, met(own <= operatorGoal), median(func(p outageParts) float64 { return p.others }))
 }
 

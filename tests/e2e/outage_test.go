@@ -33,21 +33,83 @@ const diagnosticsBudget = 2 * (10 + 15)
 
 func outages() []outage {
 	return []outage{
-		{name: plannedMove, topology: three, limit: 3, lose: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }},
-		{name: "pod of the primary deleted", topology: three, limit: 3, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, nil) }},
+		{
+			name:     plannedMove,
+			topology: three,
+			limit:    3,
+			lose:     func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) },
+		},
+		{
+			name:     "pod of the primary deleted",
+			topology: three,
+			limit:    3,
+			lose:     func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, nil) },
+		},
 		{name: crash, topology: three, limit: 5, lose: func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }},
-		{name: "sqlservr frozen (SIGSTOP)", topology: three, limit: diagnosticsBudget + 5, lose: func(t *testing.T, s *scene) { s.signal(t, s.primary, "STOP") }},
-		{name: "secondary stopped on purpose (its pod deleted)", topology: three, limit: 0.5, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.secondaries[0], nil) }},
-		{name: "secondary killed (kill -9)", topology: three, limit: 0.5, lose: func(t *testing.T, s *scene) { s.signal(t, s.secondaries[0], "KILL") }},
-		{name: "rolling restart of all three replicas, in sum", topology: three, limit: 3, lose: func(t *testing.T, s *scene) {
-			s.e.plugin(t, 9*time.Minute, "restart", s.group, "-n", namespace, "--yes", "--timeout", "8m", "--reason", "a measurement").must(t, 0)
-		}},
-		{name: "pod of the primary deleted by force", topology: three, limit: 10, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, ptr.To(int64(0))) }},
-		{name: "primary cut off from its secondaries (port 5022 dropped)", topology: three, limit: 30, lose: func(t *testing.T, s *scene) { s.dropReplication(t, s.primary) }},
-		{name: "node silent", topology: three, limit: 28, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{name: "node silent, and the acting controller on it", topology: three, limit: 28, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{name: "node silent, profile Fast", topology: fast, limit: 20, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{name: "node silent, profile Fast, and the acting controller on it", topology: fast, limit: 20, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
+		{
+			name:     "sqlservr frozen (SIGSTOP)",
+			topology: three,
+			limit:    diagnosticsBudget + 5,
+			lose:     func(t *testing.T, s *scene) { s.signal(t, s.primary, "STOP") },
+		},
+		{
+			name:     "secondary stopped on purpose (its pod deleted)",
+			topology: three,
+			limit:    0.5,
+			lose:     func(t *testing.T, s *scene) { s.e.deletePod(t, s.secondaries[0], nil) },
+		},
+		{
+			name:     "secondary killed (kill -9)",
+			topology: three,
+			limit:    0.5,
+			lose:     func(t *testing.T, s *scene) { s.signal(t, s.secondaries[0], "KILL") },
+		},
+		{
+			name:     "rolling restart of all three replicas, in sum",
+			topology: three,
+			limit:    3,
+			lose: func(t *testing.T, s *scene) {
+				s.e.plugin(t, 9*time.Minute, "restart", s.group, "-n", namespace, "--yes", "--timeout", "8m",
+					"--reason",
+					"a measurement").must(t, 0)
+			},
+		},
+		{
+			name:     "pod of the primary deleted by force",
+			topology: three,
+			limit:    10,
+			lose:     func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, ptr.To(int64(0))) },
+		},
+		{
+			name:     "primary cut off from its secondaries (port 5022 dropped)",
+			topology: three,
+			limit:    30,
+			lose:     func(t *testing.T, s *scene) { s.dropReplication(t, s.primary) },
+		},
+		{
+			name:     "node silent",
+			topology: three,
+			limit:    28,
+			lose:     func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) },
+		},
+		{
+			name:     "node silent, and the acting controller on it",
+			topology: three,
+			limit:    28,
+			lose:     func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) },
+		},
+		{
+			name:     "node silent, profile Fast",
+			topology: fast,
+			limit:    20,
+			lose:     func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) },
+		},
+		{
+			name:     "node silent, profile Fast, and the acting controller on it",
+			topology: fast,
+			limit:    20,
+			lose:     func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) },
+		},
 	}
 }
 
@@ -75,10 +137,17 @@ func TestOutages(t *testing.T) {
 	if err != nil || runs < 1 {
 		t.Fatalf("KUBECTL_MSSQL_OUTAGES is %q, want the number of runs a kind", os.Getenv("KUBECTL_MSSQL_OUTAGES"))
 	}
-	rows := []string{"| Loss | Target | Median | Least | Most | Runs | From rest |", "| --- | --- | --- | --- | --- | --- | --- |"}
-	shares := []string{"| Loss | Server's role change | Operator | Goal | Kubernetes and client |", "| --- | --- | --- | --- | --- |"}
+	rows := []string{
+		"| Loss | Target | Median | Least | Most | Runs | From rest |",
+		"| --- | --- | --- | --- | --- | --- | --- |",
+	}
+	shares := []string{
+		"| Loss | Server's role change | Operator | Goal | Kubernetes and client |",
+		"| --- | --- | --- | --- | --- |",
+	}
 	t.Cleanup(func() {
-		t.Logf("client-seen outage, seconds:\n%s\n\nthe medians of its parts:\n%s", strings.Join(rows, "\n"), strings.Join(shares, "\n"))
+		t.Logf("client-seen outage, seconds:\n%s\n\nthe medians of its parts:\n%s",
+			strings.Join(rows, "\n"), strings.Join(shares, "\n"))
 	})
 	present := ""
 	for _, o := range outages() {
@@ -117,7 +186,8 @@ func TestOutages(t *testing.T) {
 			}
 			slices.Sort(seen)
 			median := seen[len(seen)/2]
-			rows = append(rows, fmt.Sprintf("| %s | ≤ %g s | %.1f s | %.1f s | %.1f s | %d | %d |", o.name, o.limit, median, seen[0], seen[len(seen)-1], len(seen), rested))
+			rows = append(rows, fmt.Sprintf("| %s | ≤ %g s | %.1f s | %.1f s | %.1f s | %d | %d |",
+				o.name, o.limit, median, seen[0], seen[len(seen)-1], len(seen), rested))
 			if median > o.limit {
 				t.Errorf("the median outage is %.1f s, the target %g s: %.1f", median, o.limit, seen)
 			}
@@ -134,7 +204,9 @@ func (e *env) measure(t *testing.T, o outage) float64 {
 	s := e.scene(t, o.topology, false, false)
 	o.lose(t, s)
 	if strings.HasPrefix(o.name, "secondary") {
-		e.waitGroup(t, s.group, "a secondary away", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return !healthy(g) })
+		e.waitGroup(t, s.group, "a secondary away", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return !healthy(g)
+		})
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
 		return s.client.check(t).LongestGap
 	}
@@ -142,10 +214,14 @@ func (e *env) measure(t *testing.T, o outage) float64 {
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
 		return s.client.check(t).Waited
 	}
-	e.waitGroup(t, s.group, "a new grant and a writable primary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		a := s.authority(t)
-		return a.Epoch > s.epoch && a.Operation == nil && g.Status.PrimaryReplica != "" && g.Status.PrimaryReplica == a.Holder.Replica
-	})
+	e.waitGroup(t, s.group, "a new grant and a writable primary",
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			a := s.authority(t)
+			return a.Epoch > s.epoch &&
+				a.Operation == nil &&
+				g.Status.PrimaryReplica != "" &&
+				g.Status.PrimaryReplica == a.Holder.Replica
+		})
 	s.client.waitCount(t, 50, time.Minute)
 	r := s.client.check(t)
 	if r.LongestGap < 0.1 {
@@ -170,9 +246,10 @@ func (e *env) placePrimary(t *testing.T, top topology, beside bool) {
 			continue
 		}
 		e.plugin(t, 2*time.Minute, "failover", top.group, "-n", namespace, "--to", r.Name, "--yes").must(t, 0)
-		e.waitGroup(t, top.group, "healthy with "+r.Name+" as primary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.PrimaryReplica == r.Name
-		})
+		e.waitGroup(t, top.group, "healthy with "+r.Name+" as primary", 3*time.Minute,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return healthy(g) && g.Status.PrimaryReplica == r.Name
+			})
 		return
 	}
 	t.Fatalf("no replica to be primary: the acting controller is on %s", acting)

@@ -36,7 +36,8 @@ type pairScene struct {
 
 func (e *env) pairScene(t *testing.T, group string, replicas int) *pairScene {
 	t.Helper()
-	e.plugin(t, pairPatience, "scale", group, "-n", namespace, "--replicas", strconv.Itoa(replicas), "--yes", "--confirm", group).must(t, 0)
+	e.plugin(t, pairPatience, "scale", group, "-n", namespace, "--replicas", strconv.Itoa(replicas), "--yes",
+		"--confirm", group).must(t, 0)
 	if e.waitGroup(t, group, "at rest", pairPatience, settledWith(replicas)).Status.PrimaryReplica == group+"-2" {
 		e.plugin(t, pairPatience, "failover", group, "-n", namespace, "--to", group+"-0", "--yes").must(t, 0)
 		e.waitGroup(t, group, "at rest again", pairPatience, settledWith(replicas))
@@ -47,7 +48,9 @@ func (e *env) pairScene(t *testing.T, group string, replicas int) *pairScene {
 	for name := range p.node {
 		p.pods[name] = e.podUID(t, name)
 	}
-	p.fill = strings.NewReplacer("{g}", group, "{p}", p.primary, "{s}", p.secondaries[0], "{m}", p.otherMemory(t)).Replace
+	p.fill = strings.NewReplacer(
+		"{g}", group, "{p}", p.primary, "{s}", p.secondaries[0], "{m}", p.otherMemory(t),
+	).Replace
 	return p
 }
 
@@ -55,19 +58,32 @@ func (e *env) pairScene(t *testing.T, group string, replicas int) *pairScene {
 func settledWith(replicas int) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 	return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s := g.Status
-		return healthy(g) && len(s.ReplicaStatuses) == replicas && s.SafeTargets == strconv.Itoa(replicas-1) && server.Of(g).Pending() == nil &&
-			s.CommitRule != nil && s.CommitRule.K == 1 && len(s.CommitRule.Set) == replicas && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionRollingChange)
+		return healthy(g) &&
+			len(s.ReplicaStatuses) == replicas &&
+			s.SafeTargets == strconv.Itoa(replicas-1) &&
+			server.Of(g).Pending() == nil &&
+			s.CommitRule != nil &&
+			s.CommitRule.K == 1 &&
+			len(s.CommitRule.Set) == replicas &&
+			!meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionRollingChange)
 	}
 }
 
 func (p *pairScene) command(line string, more ...string) result {
 	p.t.Helper()
-	args := slices.Concat(strings.Fields(p.fill(line)), more, []string{"-n", namespace, "--yes", "--timeout", pairPatience.String()})
+	args := slices.Concat(strings.Fields(p.fill(line)), more, []string{
+		"-n",
+		namespace,
+		"--yes",
+		"--timeout",
+		pairPatience.String(),
+	})
 	r := p.e.plugin(p.t, pairPatience+time.Minute, args...)
 	if strings.Contains(r.stderr, "has changed since it was read") { // by the first change; a person tries again
 		r = p.e.plugin(p.t, pairPatience+time.Minute, args...)
 	}
-	if r.code == 0 && strings.Contains(strings.Join(strings.Fields(r.stdout+r.stderr), " "), "writes stop until enough are back") {
+	if r.code == 0 &&
+		strings.Contains(strings.Join(strings.Fields(r.stdout+r.stderr), " "), "writes stop until enough are back") {
 		p.longestGap = restartGap
 	}
 	return r
@@ -111,7 +127,9 @@ func (p *pairScene) edits(patch string) *pairScene {
 
 func (p *pairScene) annotates(changes ...string) *pairScene {
 	p.t.Helper()
-	p.e.kubectl(p.t, strings.Fields(p.fill("-n "+namespace+" annotate sqlag {g} --overwrite "+strings.Join(changes, " ")))...).must(p.t, 0)
+	p.e.kubectl(p.t, strings.Fields(
+		p.fill("-n "+namespace+" annotate sqlag {g} --overwrite "+strings.Join(changes, " ")),
+	)...).must(p.t, 0)
 	return p
 }
 
@@ -125,7 +143,9 @@ func (p *pairScene) until(what string, ok func(*v1alpha1.SQLServerAvailabilityGr
 func (p *pairScene) waits(why string) *pairScene {
 	p.t.Helper()
 	return p.until("waiting with: "+why, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Message, p.fill(why))
+		return strings.Contains(
+			shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Message, p.fill(why),
+		)
 	})
 }
 
@@ -155,7 +175,11 @@ func (p *pairScene) replaced(replica string) *pairScene {
 // paused checks that a pause has halted the rollout after the secondary, and that the group takes writes.
 func (p *pairScene) paused() *pairScene {
 	p.t.Helper()
-	p.until("paused", func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.Phase == v1alpha1.PhasePaused }).replaced("{s}").writes()
+	p.until("paused", func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return g.Status.Phase == v1alpha1.PhasePaused
+	}).
+		replaced("{s}").
+		writes()
 	if p.e.podUID(p.t, p.primary) != p.pods[p.primary] {
 		p.t.Error("the rollout has continued during the pause")
 	}
@@ -178,7 +202,8 @@ func (p *pairScene) script(batch string) string {
 // startScript adds a database whose init script runs until its table has a row.
 func (p *pairScene) startScript(name string) *pairScene {
 	p.t.Helper()
-	p.does("database add {g} "+name+" --wait=false --init", p.script("WHILE NOT EXISTS (SELECT 1 FROM dbo.t) WAITFOR DELAY '00:00:01'"))
+	p.does("database add {g} "+name+" --wait=false --init",
+		p.script("WHILE NOT EXISTS (SELECT 1 FROM dbo.t) WAITFOR DELAY '00:00:01'"))
 	return p.database(name, v1alpha1.ReasonInitializing, "running init script 1 of 1")
 }
 
@@ -188,12 +213,15 @@ func (p *pairScene) database(name string, says ...string) *pairScene {
 	return p
 }
 
-// initialized checks that a database becomes ready with one row. It asks again, because a rollout can move the primary meanwhile.
+// initialized checks that a database becomes ready with one row. It asks again, because a rollout can
+// move the primary meanwhile.
 func (p *pairScene) initialized(name string) *pairScene {
 	p.t.Helper()
 	p.database(name, v1alpha1.ReasonAsExpected)
 	eventually(p.t, "one row in "+name, 2*time.Second, time.Minute, func() bool {
-		r := p.e.plugin(p.t, time.Minute, "sql", p.group, "-n", namespace, "-d", name, "-o", "csv", "-Q", "SELECT n FROM dbo.t")
+		r := p.e.plugin(
+			p.t, time.Minute, "sql", p.group, "-n", namespace, "-d", name, "-o", "csv", "-Q", "SELECT n FROM dbo.t",
+		)
 		return slices.Equal(strings.Fields(r.stdout), []string{"n", "1"})
 	})
 	return p
@@ -205,7 +233,8 @@ func (p *pairScene) duringImport(name string, change func()) {
 	m, link := &mover{env: p.e, server: p.group, old: windows.Start(p.t, windows.Options{})}, p.e.link(p.t, 24<<20)
 	cut := sync.OnceFunc(func() { link.resume(true) })
 	defer cut()
-	run := m.start(p.t, append([]string{"database", "import", p.group, "-n", namespace, m.large(name, 96<<20)}, link.flags...)...)
+	run := m.start(p.t,
+		append([]string{"database", "import", p.group, "-n", namespace, m.large(name, 96<<20)}, link.flags...)...)
 	link.await(p.t, run)
 	change()
 	cut()

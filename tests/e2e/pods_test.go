@@ -59,10 +59,20 @@ func TestDayTwoPods(t *testing.T) {
 	e := dayTwo(t, needsProcesses)
 	e.markNamespace(t, "labels", "pod-security.kubernetes.io/enforce", "restricted")
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
-	e.createForTest(t, &corev1.Secret{ObjectMeta: named("fit-license"), StringData: map[string]string{"pid": fitKey + "\n"}})
-	e.createForTest(t, &corev1.ConfigMap{ObjectMeta: named("fit-settings"), Data: map[string]string{
-		"GREETING": "hello", "POD_NAME": "other", "MSSQL_TCP_PORT": "1", "MSSQL_PID": "Express", "KUBERNETES_SERVICE_PORT": "1",
-	}})
+	e.createForTest(t, &corev1.Secret{
+		ObjectMeta: named("fit-license"),
+		StringData: map[string]string{"pid": fitKey + "\n"},
+	})
+	e.createForTest(t, &corev1.ConfigMap{
+		ObjectMeta: named("fit-settings"),
+		Data: map[string]string{
+			"GREETING":                "hello",
+			"POD_NAME":                "other",
+			"MSSQL_TCP_PORT":          "1",
+			"MSSQL_PID":               "Express",
+			"KUBERNETES_SERVICE_PORT": "1",
+		},
+	})
 	e.createForTest(t, fitGroup(t, e.image))
 	e.waitGroup(t, fit.group, "healthy", 4*time.Minute, healthy)
 	s := e.scene(t, fit, false, false)
@@ -123,7 +133,9 @@ func (e *env) markNamespace(t *testing.T, kind, key, value string) {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
 		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{%q:{%q:%s}}}`, kind, key, value))
-		if err := e.client.Patch(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, patch); err != nil {
+		if err := e.client.Patch(ctx, &corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{Name: namespace},
+		}, patch); err != nil {
 			t.Error(err)
 		}
 	}
@@ -131,8 +143,8 @@ func (e *env) markNamespace(t *testing.T, kind, key, value string) {
 	t.Cleanup(func() { set("null") })
 }
 
-// standInForOpenShift does what the constraint restricted-v2 does: it gives a pod the namespace's user and fsGroup, and rejects a
-// pod that names others.
+// standInForOpenShift does what the constraint restricted-v2 does: it gives a pod the namespace's user and fsGroup, and
+// rejects a pod that names others.
 func (e *env) standInForOpenShift(t *testing.T) {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -142,23 +154,46 @@ func (e *env) standInForOpenShift(t *testing.T) {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
-		review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Result: &metav1.Status{Message: "unable to validate against any security context constraint"}}
+		review.Response = &admissionv1.AdmissionResponse{
+			UID:    review.Request.UID,
+			Result: &metav1.Status{Message: "unable to validate against any security context constraint"},
+		}
 		if c := pod.Spec.SecurityContext; c.RunAsUser == nil && c.FSGroup == nil {
-			review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true, PatchType: new(admissionv1.PatchTypeJSONPatch), Patch: fmt.Appendf(nil,
-				`[{"op":"add","path":"/spec/securityContext/runAsUser","value":%[1]d},{"op":"add","path":"/spec/securityContext/fsGroup","value":%[1]d}]`, platformUser)}
+			review.Response = &admissionv1.AdmissionResponse{
+				UID:       review.Request.UID,
+				Allowed:   true,
+				PatchType: new(admissionv1.PatchTypeJSONPatch),
+				Patch: fmt.Appendf(
+					nil,
+					`[{"op":"add","path":"/spec/securityContext/runAsUser","value":%[1]d},{"op":"add","path":"/spec/securityContext/fsGroup","value":%[1]d}]`,
+					platformUser,
+				),
+			}
 		}
 		_ = json.NewEncoder(w).Encode(review)
 	}))
 	t.Cleanup(server.Close)
-	e.createForTest(t, &registrationv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "openshift"}, Webhooks: []registrationv1.MutatingWebhook{{
-		Name: "scc.openshift.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: new(registrationv1.SideEffectClassNone),
-		ClientConfig:   registrationv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
-		ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{v1alpha1.LabelInstance: fit.group}},
-		Rules: []registrationv1.RuleWithOperations{{
-			Operations: []registrationv1.OperationType{registrationv1.Create},
-			Rule:       registrationv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
+	e.createForTest(t, &registrationv1.MutatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: "openshift"},
+		Webhooks: []registrationv1.MutatingWebhook{{
+			Name:                    "scc.openshift.example.com",
+			AdmissionReviewVersions: []string{"v1"},
+			SideEffects:             new(registrationv1.SideEffectClassNone),
+			ClientConfig: registrationv1.WebhookClientConfig{
+				URL:      &server.URL,
+				CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+			},
+			ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{v1alpha1.LabelInstance: fit.group}},
+			Rules: []registrationv1.RuleWithOperations{{
+				Operations: []registrationv1.OperationType{registrationv1.Create},
+				Rule: registrationv1.Rule{
+					APIGroups:   []string{""},
+					APIVersions: []string{"v1"},
+					Resources:   []string{"pods"},
+				},
+			}},
 		}},
-	}}})
+	})
 }
 
 // hasOptions looks at the processes of every server.
@@ -167,7 +202,10 @@ func (s *scene) hasOptions(t *testing.T, user int) {
 	for replica := range s.node {
 		var read func(file string) string
 		for _, pid := range processesOf(t, s.e.containerID(t, replica)) {
-			of := func(file string) string { b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file)); return string(b) }
+			of := func(file string) string {
+				b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file))
+				return string(b)
+			}
 			if of("comm") == "sqlservr\n" {
 				read = of
 			}
@@ -177,12 +215,13 @@ func (s *scene) hasOptions(t *testing.T, user int) {
 		}
 		environ := strings.Split(read("environ"), "\x00")
 		for what, holds := range map[string]bool{
-			"the user":                 strings.Contains(read("status"), fmt.Sprintf("Uid:\t%d\t", user)),
-			"the variable":             slices.Contains(environ, "GREETING=hello"),
-			"the operator's variables": slices.Contains(environ, "POD_NAME="+replica) && !slices.Contains(environ, "MSSQL_TCP_PORT=1"),
-			"the product key":          slices.Contains(environ, "MSSQL_PID="+fitKey),
-			"the volume":               read("root/etc/settings/GREETING") == "hello",
-			"the host alias":           strings.Contains(read("root/etc/hosts"), "dc.corp.example"),
+			"the user":     strings.Contains(read("status"), fmt.Sprintf("Uid:\t%d\t", user)),
+			"the variable": slices.Contains(environ, "GREETING=hello"),
+			"the operator's variables": slices.Contains(environ, "POD_NAME="+replica) &&
+				!slices.Contains(environ, "MSSQL_TCP_PORT=1"),
+			"the product key": slices.Contains(environ, "MSSQL_PID="+fitKey),
+			"the volume":      read("root/etc/settings/GREETING") == "hello",
+			"the host alias":  strings.Contains(read("root/etc/hosts"), "dc.corp.example"),
 		} {
 			if !holds {
 				t.Errorf("%s lacks %s", replica, what)
@@ -197,7 +236,9 @@ func (s *scene) failsOver(t *testing.T) {
 	s.client.reset(t)
 	s.primary, s.epoch = s.e.group(t, s.group).Status.PrimaryReplica, s.authority(t).Epoch
 	s.signal(t, s.primary, "KILL")
-	s.e.waitGroup(t, s.group, "failed over", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return s.granted(t) && healthy(g) })
+	s.e.waitGroup(t, s.group, "failed over", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return s.granted(t) && healthy(g)
+	})
 	s.client.waitCount(t, 20, time.Minute)
 	s.client.check(t)
 }
@@ -205,7 +246,10 @@ func (s *scene) failsOver(t *testing.T) {
 func (s *scene) rotatesPassword(t *testing.T) {
 	secret := func() (password, previous string) {
 		var o corev1.Secret
-		if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: v1alpha1.OperatorSecretName(s.group)}, &o); err != nil {
+		if err := s.e.client.Get(t.Context(), client.ObjectKey{
+			Namespace: namespace,
+			Name:      v1alpha1.OperatorSecretName(s.group),
+		}, &o); err != nil {
 			t.Fatal(err)
 		}
 		return string(o.Data["password"]), string(o.Data[v1alpha1.PreviousPasswordKey])
@@ -220,7 +264,8 @@ func (s *scene) rotatesPassword(t *testing.T) {
 	plugin("rotate", "password", s.group)
 	second, previous := secret()
 	if r := s.client.check(t); second == first || previous != "" || r.LastError != "" || s.granted(t) {
-		t.Errorf("changed %v, previous kept %v, failover %v, last error %q", second != first, previous != "", s.granted(t), r.LastError)
+		t.Errorf("changed %v, previous kept %v, failover %v, last error %q",
+			second != first, previous != "", s.granted(t), r.LastError)
 	}
 
 	// A fenced replica keeps the rotation open. Controller and primary are killed meanwhile.
@@ -229,10 +274,15 @@ func (s *scene) rotatesPassword(t *testing.T) {
 	plugin("rotate", "password", s.group, "--wait=false")
 	s.killController(t)
 	s.signal(t, s.primary, "KILL")
-	s.e.waitGroup(t, s.group, "failed over, and waiting for the fenced replica only", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return s.granted(t) && g.Status.PasswordRotation != nil && slices.Equal(g.Status.PasswordRotation.WaitingFor, []string{fenced})
-	})
-	if out := s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace).stdout; !strings.Contains(out, fenced+"; a stopped or fenced server") {
+	s.e.waitGroup(t, s.group, "failed over, and waiting for the fenced replica only",
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return s.granted(t) &&
+				g.Status.PasswordRotation != nil &&
+				slices.Equal(g.Status.PasswordRotation.WaitingFor, []string{fenced})
+		})
+	if out := s.e.plugin(
+		t, time.Minute, "status", s.group, "-n", namespace,
+	).stdout; !strings.Contains(out, fenced+"; a stopped or fenced server") {
 		t.Error("the status does not name the replica that the rotation waits for")
 	}
 	if _, previous := secret(); previous != second {
@@ -270,7 +320,8 @@ func (s *scene) fillQuota(t *testing.T) {
 
 func (s *scene) patchSpec(t *testing.T, spec string) {
 	t.Helper()
-	if err := s.e.client.Patch(t.Context(), s.e.group(t, s.group), client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
+	if err := s.e.client.Patch(t.Context(), s.e.group(t, s.group),
+		client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -284,11 +335,18 @@ func (s *scene) keepsPods(t *testing.T) {
 	}
 	before := containers()
 	for _, c := range []struct{ change, undo, says string }{
-		{change: `{"productKeySecretRef":{"name":"gone"}}`, undo: `{"productKeySecretRef":{"name":"fit-license"}}`, says: "Secret gone of spec.productKeySecretRef does not exist"},
+		{
+			change: `{"productKeySecretRef":{"name":"gone"}}`,
+			undo:   `{"productKeySecretRef":{"name":"fit-license"}}`,
+			says:   "Secret gone of spec.productKeySecretRef does not exist",
+		},
 		{change: `{"timezone":"UTC"}`, undo: `{"timezone":null}`, says: "security context constraint"},
 		{
 			change: `{"podSecurityContext":null,"resources":{"limits":{"memory":"3Gi"}}}`,
-			undo:   fmt.Sprintf(`{"podSecurityContext":{"runAsUser":%d},"resources":{"limits":{"memory":"2Gi"}}}`, ownUser), says: "exceeded quota",
+			undo: fmt.Sprintf(
+				`{"podSecurityContext":{"runAsUser":%d},"resources":{"limits":{"memory":"2Gi"}}}`, ownUser,
+			),
+			says: "exceeded quota",
 		},
 	} {
 		s.patchSpec(t, c.change)
@@ -312,7 +370,8 @@ func (s *scene) reportHidesKey(t *testing.T) {
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		text, _ := os.ReadFile(path)
 		named = named || strings.Contains(string(text), "fit-license")
-		if strings.Contains(string(text), fitKey) || strings.Contains(string(text), base64.StdEncoding.EncodeToString([]byte(fitKey[:27]))) {
+		if strings.Contains(string(text), fitKey) ||
+			strings.Contains(string(text), base64.StdEncoding.EncodeToString([]byte(fitKey[:27]))) {
 			t.Errorf("%s has the product key", path)
 		}
 		return err

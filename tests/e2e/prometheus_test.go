@@ -33,7 +33,9 @@ func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod
 	t.Helper()
 	dir := t.TempDir()
 	config, err := json.Marshal(map[string]any{
-		"global": map[string]string{"evaluation_interval": "5s"}, "rule_files": []string{"rules.yaml"}, "scrape_configs": in.Jobs(t, pods),
+		"global":         map[string]string{"evaluation_interval": "5s"},
+		"rule_files":     []string{"rules.yaml"},
+		"scrape_configs": in.Jobs(t, pods),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +50,8 @@ func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod
 		t.Fatal(err)
 	}
 	address := "127.0.0.1:" + strconv.Itoa(port[0])
-	cmd := exec.CommandContext(t.Context(), monitoring.Program(t, "prometheus"), "--config.file", filepath.Join(dir, "prometheus.yaml"),
+	cmd := exec.CommandContext(t.Context(), monitoring.Program(t, "prometheus"), "--config.file",
+		filepath.Join(dir, "prometheus.yaml"),
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", address, "--log.level", "warn")
 	var log bytes.Buffer
 	cmd.Env = isolate.Environ()
@@ -116,6 +119,11 @@ func (p prometheus) now(t *testing.T, expr string) []promSeries {
 // sinceStart evaluates an expression at every five seconds of Prometheus's life.
 func (p prometheus) sinceStart(t *testing.T, expr string) []promSeries {
 	t.Helper()
-	args := url.Values{"query": {expr}, "start": {p.since.Format(time.RFC3339)}, "end": {time.Now().Format(time.RFC3339)}, "step": {"5"}}
+	args := url.Values{
+		"query": {expr},
+		"start": {p.since.Format(time.RFC3339)},
+		"end":   {time.Now().Format(time.RFC3339)},
+		"step":  {"5"},
+	}
 	return askPrometheus[struct{ Result []promSeries }](t, p, "query_range", args).Result
 }

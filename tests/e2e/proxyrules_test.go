@@ -22,7 +22,9 @@ func proxyRules(ctx context.Context, node, service string) (addresses []string, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, "nsenter", "--target", strconv.Itoa(pid), "--net", "--", "nft", "list", "table", "ip", "kube-proxy").Output()
+	out, err := exec.CommandContext(
+		ctx, "nsenter", "--target", strconv.Itoa(pid), "--net", "--", "nft", "list", "table", "ip", "kube-proxy",
+	).Output()
 	if err != nil {
 		return nil, false
 	}

@@ -22,7 +22,8 @@ var releases = []release{
 	{version: "0.4.0", commit: "daf2714c8269835d47bd4cf5b41053154acc0203"},
 }
 
-// first reports whether this is release 0.1.0, which has no declared databases and logins, and goes back without an uninstall.
+// first reports whether this is release 0.1.0, which has no declared databases and logins, and goes back
+// without an uninstall.
 func (r release) first() bool { return r == releases[0] }
 
 // backsUp reports whether the release takes backups and has standbys, as all do since 0.3.0.

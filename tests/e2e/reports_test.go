@@ -51,7 +51,8 @@ func (e *env) saveReports(folder string) {
 				continue
 			}
 			running.Go(func() {
-				cmd := exec.CommandContext(ctx, filepath.Join(e.bin, "kubectl-mssql"), "report", s.Name, "-n", s.Namespace, "--file", file, "--quiet", "--timeout", (reportTime / 2).String())
+				cmd := exec.CommandContext(ctx, filepath.Join(e.bin, "kubectl-mssql"), "report", s.Name, "-n",
+					s.Namespace, "--file", file, "--quiet", "--timeout", (reportTime / 2).String())
 				cmd.Env = e.environ()
 				if out, err := cmd.CombinedOutput(); err != nil {
 					fmt.Printf("e2e: report of %s: %v\n%s", s.Name, err, out)

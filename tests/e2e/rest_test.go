@@ -95,7 +95,8 @@ func (e *env) writesDuring(t *testing.T, d time.Duration) (writes map[string]int
 	renewals = writes["PUT leases"]
 	maps.DeleteFunc(writes, func(request string, n int) bool {
 		return n == 0 || slices.Contains([]string{
-			"PUT leases", "PATCH nodes/status", "POST serviceaccounts/token", "POST tokenreviews", "POST subjectaccessreviews",
+			"PUT leases", "PATCH nodes/status", "POST serviceaccounts/token", "POST tokenreviews",
+			"POST subjectaccessreviews",
 		}, request)
 	})
 	return writes, renewals
@@ -110,7 +111,8 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.kubectl(t, "-n", namespace, "wait", "sqldb/resting", "--for=condition=Ready", "--timeout=50s").must(t, 0)
-	e.plugin(t, 2*time.Minute, "login", "add", three.group, "resting", "-n", namespace, "--yes", "--database", "resting", "--role", "db_datareader").must(t, 0)
+	e.plugin(t, 2*time.Minute, "login", "add", three.group, "resting", "-n", namespace, "--yes", "--database",
+		"resting", "--role", "db_datareader").must(t, 0)
 	e.waitGroup(t, three.group, "healthy", 3*time.Minute, healthy)
 	// The rest begins when the last effects of all that have passed.
 	for range 8 {
@@ -147,15 +149,32 @@ func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 		case <-r.Context().Done():
 		}
 	}))
-	config := &registrationv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "hangs"}, Webhooks: []registrationv1.ValidatingWebhook{{
-		Name: "hangs.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: ptr.To(registrationv1.SideEffectClassNone),
-		ClientConfig:      registrationv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
-		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
-		Rules: []registrationv1.RuleWithOperations{{Operations: []registrationv1.OperationType{registrationv1.Create, registrationv1.Update}, Rule: registrationv1.Rule{
-			APIGroups: []string{"*"}, APIVersions: []string{"*"},
-			Resources: []string{"services", "configmaps", "secrets", "serviceaccounts", "roles", "rolebindings", "poddisruptionbudgets"},
-		}}},
-	}}}
+	config := &registrationv1.ValidatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: "hangs"},
+		Webhooks: []registrationv1.ValidatingWebhook{{
+			Name:                    "hangs.example.com",
+			AdmissionReviewVersions: []string{"v1"},
+			SideEffects:             ptr.To(registrationv1.SideEffectClassNone),
+			ClientConfig: registrationv1.WebhookClientConfig{
+				URL:      &server.URL,
+				CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+			},
+			NamespaceSelector: &metav1.LabelSelector{
+				MatchLabels: map[string]string{corev1.LabelMetadataName: namespace},
+			},
+			Rules: []registrationv1.RuleWithOperations{{
+				Operations: []registrationv1.OperationType{registrationv1.Create, registrationv1.Update},
+				Rule: registrationv1.Rule{
+					APIGroups:   []string{"*"},
+					APIVersions: []string{"*"},
+					Resources: []string{
+						"services", "configmaps", "secrets", "serviceaccounts", "roles", "rolebindings",
+						"poddisruptionbudgets",
+					},
+				},
+			}},
+		}},
+	}
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
@@ -174,13 +193,16 @@ func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 // keepApplyPending changes the write Service in the spec until the webhook holds the apply of it.
 func (e *env) keepApplyPending(t *testing.T, group string, held *atomic.Int32) {
 	t.Helper()
-	err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Minute, true, func(ctx context.Context) (bool, error) {
-		if held.Load() > 0 {
-			return true, nil
-		}
-		patch := fmt.Appendf(nil, `{"spec":{"listener":{"annotations":{"example.com/changed":"%d"}}}}`, time.Now().UnixNano())
-		return false, e.client.Patch(ctx, e.group(t, group), client.RawPatch(types.MergePatchType, patch))
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Minute, true,
+		func(ctx context.Context) (bool, error) {
+			if held.Load() > 0 {
+				return true, nil
+			}
+			patch := fmt.Appendf(
+				nil, `{"spec":{"listener":{"annotations":{"example.com/changed":"%d"}}}}`, time.Now().UnixNano(),
+			)
+			return false, e.client.Patch(ctx, e.group(t, group), client.RawPatch(types.MergePatchType, patch))
+		})
 	if err != nil {
 		t.Fatalf("the webhook holds no apply: %v", err)
 	}
@@ -197,17 +219,22 @@ func TestRest_AWebhookThatHangsDelaysNoFailover(t *testing.T) {
 	for i := range 2 * runs {
 		hangs := i%2 == 1
 		t.Run(fmt.Sprintf("%d, webhook %t", i/2+1, hangs), func(t *testing.T) {
-			seen[hangs] = append(seen[hangs], e.measure(t, outage{name: "sqlservr killed", topology: three, lose: func(t *testing.T, s *scene) {
-				if hangs {
-					e.keepApplyPending(t, s.group, e.hangOnApplies(t))
-				}
-				s.signal(t, s.primary, "KILL")
-			}}))
+			seen[hangs] = append(seen[hangs], e.measure(t, outage{
+				name:     "sqlservr killed",
+				topology: three,
+				lose: func(t *testing.T, s *scene) {
+					if hangs {
+						e.keepApplyPending(t, s.group, e.hangOnApplies(t))
+					}
+					s.signal(t, s.primary, "KILL")
+				},
+			}))
 		})
 	}
 	without := slices.Sorted(slices.Values(seen[false]))
 	with := slices.Sorted(slices.Values(seen[true]))
-	t.Logf("client-seen outage in seconds: %.1f without the webhook, %.1f with a webhook that hangs on every apply", without, with)
+	t.Logf("client-seen outage in seconds: %.1f without the webhook, %.1f with a webhook that hangs on every apply",
+		without, with)
 	if len(without) == runs && len(with) == runs && with[runs/2] > without[runs/2]+slack {
 		t.Errorf("the median is %.1f s with the webhook and %.1f s without", with[runs/2], without[runs/2])
 	}

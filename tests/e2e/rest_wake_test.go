@@ -37,24 +37,27 @@ func (e *env) pace(t *testing.T) map[string]float64 {
 // restsSoon reports whether the only group begins to rest within 15 s. After some faults it stays awake for longer.
 func (e *env) restsSoon(t *testing.T) bool {
 	t.Helper()
-	return wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, 15*time.Second, true, func(context.Context) (bool, error) {
-		return e.pace(t)["groups_resting"] == 1, nil
-	}) == nil
+	return wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, 15*time.Second, true,
+		func(context.Context) (bool, error) {
+			return e.pace(t)["groups_resting"] == 1, nil
+		}) == nil
 }
 
-// waitResting waits until the only group rests, and has had no pass for five times the pause between those of a group that is awake.
+// waitResting waits until the only group rests, and has had no pass for five times the pause between
+// those of a group that is awake.
 func (e *env) waitResting(t *testing.T) {
 	t.Helper()
 	var last map[string]float64
 	same := 0
-	err := wait.PollUntilContextTimeout(t.Context(), 2*time.Second, 150*time.Second, true, func(context.Context) (bool, error) {
-		now := e.pace(t)
-		if same++; now["groups_resting"] != 1 || now["passes_total"] != last["passes_total"] {
-			same = 0
-		}
-		last = now
-		return same == 5, nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 2*time.Second, 150*time.Second, true,
+		func(context.Context) (bool, error) {
+			now := e.pace(t)
+			if same++; now["groups_resting"] != 1 || now["passes_total"] != last["passes_total"] {
+				same = 0
+			}
+			last = now
+			return same == 5, nil
+		})
 	if err != nil {
 		t.Fatalf("the group does not rest: %v", last)
 	}

@@ -17,7 +17,10 @@ func (e *env) bad(name string) *v1alpha1.SQLServerAvailabilityGroup {
 	g.Spec.AcceptEula = "Y"
 	g.Spec.Image = e.image
 	g.Spec.ImagePullPolicy = corev1.PullIfNotPresent
-	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}}
+	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{
+		AvailabilityMode: v1alpha1.SynchronousCommit,
+		FailoverMode:     v1alpha1.FailoverAutomatic,
+	}}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("1Gi")
 	return g
 }

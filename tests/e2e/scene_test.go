@@ -69,8 +69,11 @@ func (e *env) ensureGroup(t *testing.T, top topology) {
 	err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: top.group}, g)
 	switch {
 	case apierrors.IsNotFound(err):
-		args := append([]string{"create", "ag", top.group, "-n", namespace, "--database", "orders", "--accept-eula",
-			"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "5m"}, top.flags...)
+		args := append([]string{
+			"create", "ag", top.group, "-n", namespace, "--database", "orders", "--accept-eula",
+			"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout",
+			"5m",
+		}, top.flags...)
 		e.plugin(t, 6*time.Minute, args...).must(t, 0)
 	case err != nil:
 		t.Fatal(err)
@@ -91,7 +94,14 @@ func (e *env) dropGroup(t *testing.T, top topology) {
 func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 	t.Helper()
 	g := e.waitGroup(t, top.group, "healthy before the fault", 2*time.Minute, healthy)
-	s := &scene{e: e, group: top.group, primary: g.Status.PrimaryReplica, node: map[string]string{}, restarts: map[string]int32{}, undo: map[string]func(context.Context) error{}}
+	s := &scene{
+		e:        e,
+		group:    top.group,
+		primary:  g.Status.PrimaryReplica,
+		node:     map[string]string{},
+		restarts: map[string]int32{},
+		undo:     map[string]func(context.Context) error{},
+	}
 	for i, r := range g.Status.ReplicaStatuses {
 		var p corev1.Pod
 		if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: r.Name}, &p); err != nil {
@@ -215,7 +225,9 @@ func (s *scene) breakNode(t *testing.T, node string, do, undo func(cluster.Fault
 
 func (s *scene) partition(t *testing.T, node string, cut cluster.Cut) {
 	t.Helper()
-	s.breakNode(t, node, func(f cluster.Faults, ctx context.Context, node string) error { return f.Partition(ctx, node, cut) }, cluster.Faults.Heal)
+	s.breakNode(t, node, func(f cluster.Faults, ctx context.Context, node string) error {
+		return f.Partition(ctx, node, cut)
+	}, cluster.Faults.Heal)
 }
 
 func (s *scene) mend(t *testing.T, node string) {
@@ -326,9 +338,11 @@ func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 		t.Errorf("the old primary acknowledged its last row at %s, after the new one's first at %s", last, first)
 	}
 	if awake && (failed.IsZero() || !failed.Before(first)) {
-		t.Errorf("the client beside the old primary was told of a failed write at %s, not before the new primary's first row at %s", failed, first)
+		t.Errorf("the client beside the old primary was told of a failed write at %s, not before the new primary's "+
+			"first row at %s", failed, first)
 	}
-	t.Logf("%.1f s between the old primary's last row and the new one's first; the first failed write beside the old one %.1f s after its last row",
+	t.Logf("%.1f s between the old primary's last row and the new one's first; the first failed write beside the old "+
+		"one %.1f s after its last row",
 		first.Sub(last).Seconds(), failed.Sub(last).Seconds())
 }
 
@@ -336,7 +350,10 @@ func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 func (s *scene) authority(t *testing.T) ag.Authority {
 	t.Helper()
 	l := &coordinationv1.Lease{}
-	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: v1alpha1.LeaseName(s.group)}, l); err != nil {
+	if err := s.e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: namespace,
+		Name:      v1alpha1.LeaseName(s.group),
+	}, l); err != nil {
 		return ag.Authority{}
 	}
 	a, _ := state.Decode(l, "")
@@ -346,10 +363,11 @@ func (s *scene) authority(t *testing.T) ag.Authority {
 func (s *scene) waitAuthority(t *testing.T, what string, timeout time.Duration, ok func(ag.Authority) bool) {
 	t.Helper()
 	begin := time.Now()
-	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, timeout, true, func(context.Context) (bool, error) {
-		a := s.authority(t)
-		return a.Exists && ok(a), nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, timeout, true,
+		func(context.Context) (bool, error) {
+			a := s.authority(t)
+			return a.Exists && ok(a), nil
+		})
 	if err != nil {
 		t.Fatalf("the Lease's record: no %s after %s: %+v", what, timeout, s.authority(t))
 	}
@@ -370,5 +388,7 @@ func (s *scene) waitOperation(t *testing.T) {
 // requestMove asks for a planned move and does not wait for it.
 func (s *scene) requestMove(t *testing.T, target string) {
 	t.Helper()
-	s.e.plugin(t, 30*time.Second, "failover", s.group, "-n", namespace, "--to", target, "--yes", "--wait=false").must(t, 0)
+	s.e.plugin(
+		t, 30*time.Second, "failover", s.group, "-n", namespace, "--to", target, "--yes", "--wait=false",
+	).must(t, 0)
 }

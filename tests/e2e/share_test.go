@@ -25,8 +25,16 @@ func TestBackupsToAShare(t *testing.T) {
 	share := t.TempDir()
 	sh := printed.NewShell(t, "kubeconfig")
 	sh.Path = []string{e.bin, filepath.Dir(kubectlPath(t))}
-	sh.Run(t, fmt.Sprintf(`cp %q kubeconfig && kubectl config set-context --current --namespace %s && chown 10001 %q`, e.cluster.Kubeconfig(), namespace, share))
-	sh.Run(t, fmt.Sprintf(`cp -r %q/deploy . && sed -i 's|nfs: .*|hostPath: {path: %s, type: Directory}|; /mountOptions/d' deploy/samples/share/volume.yaml`, printed.Root(t), share))
+	sh.Run(t, fmt.Sprintf(`cp %q kubeconfig && kubectl config set-context --current --namespace %s && chown 10001 %q`,
+		e.cluster.Kubeconfig(), namespace, share))
+	sh.Run(
+		t,
+		fmt.Sprintf(
+			`cp -r %q/deploy . && sed -i 's|nfs: .*|hostPath: {path: %s, type: Directory}|; /mountOptions/d' deploy/samples/share/volume.yaml`,
+			printed.Root(t),
+			share,
+		),
+	)
 	sh.Run(t, "grep hostPath deploy/samples/share/volume.yaml && kubectl delete secret s3-keys --ignore-not-found")
 	follow := func(heading string) {
 		for _, line := range printed.Section(t, page, heading) {
@@ -45,7 +53,9 @@ func TestBackupsToAShare(t *testing.T) {
 	first := w.mark(t)
 	e.killGatewayInMidUpload(t, share)
 	last := w.mark(t)
-	eventually(t, "listing again", 5*time.Second, 2*time.Minute, func() bool { return e.plugin(t, time.Minute, "backup", "list", group, "-n", namespace).code == 0 })
+	eventually(t, "listing again", 5*time.Second, 2*time.Minute, func() bool {
+		return e.plugin(t, time.Minute, "backup", "list", group, "-n", namespace).code == 0
+	})
 	e.waitUnbroken(t, group, first, last)
 	told := w.check(t)
 	if len(told.Unknown) > 0 {
@@ -83,10 +93,12 @@ func (e *env) loadGateway(t *testing.T) {
 	}
 }
 
-// killGatewayInMidUpload stops the gateway whenever it has an unfinished file, and kills it if the file is still there then.
+// killGatewayInMidUpload stops the gateway whenever it has an unfinished file, and kills it if the file
+// is still there then.
 func (e *env) killGatewayInMidUpload(t *testing.T, share string) {
 	t.Helper()
-	id := e.kubectl(t, "-n", gatewayNamespace, "get", "pods", "-l", "app=gateway", "-o", "jsonpath={..containerStatuses[0].containerID}").must(t, 0).stdout
+	id := e.kubectl(t, "-n", gatewayNamespace, "get", "pods", "-l", "app=gateway", "-o",
+		"jsonpath={..containerStatuses[0].containerID}").must(t, 0).stdout
 	pids := processesOf(t, strings.TrimPrefix(id, "containerd://"))
 	signal := func(s syscall.Signal) {
 		for _, pid := range pids {

@@ -51,7 +51,9 @@ func TestImportStandby(t *testing.T) {
 		}
 	})
 	t.Run("a planned cutover loses nothing", func(t *testing.T) { e.cutOver(t, w) })
-	t.Run("after the source is lost in mid-write, the loss is what the plan said", func(t *testing.T) { e.loseSource(t, w) })
+	t.Run("after the source is lost in mid-write, the loss is what the plan said", func(t *testing.T) {
+		e.loseSource(t, w)
+	})
 }
 
 func (e *env) createStandbys(t *testing.T) {
@@ -69,12 +71,16 @@ func (e *env) createStandbys(t *testing.T) {
 		}
 	}
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
-	if err := os.WriteFile(keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(east), v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
+	if err := os.WriteFile(
+		keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(east), v1alpha1.RecoveryKeyPrivate), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	create := func(args ...string) {
-		e.plugin(t, 5*time.Minute, append(args, "-n", otherSite, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi",
-			"--cpu", "10m", "--timeout", "4m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint, "--restore-secret", storeSecret,
+		e.plugin(t, 5*time.Minute, append(args, "-n", otherSite, "--accept-eula", "--image", e.image,
+			"--image-pull-policy", "IfNotPresent", "--storage", "1Gi",
+			"--cpu", "10m", "--timeout", "4m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
+			"--restore-secret", storeSecret,
 			"--restore-server", east, "--recovery-key-file", keyFile, "--restore-follow")...).must(t, 0)
 	}
 	create("create", "instance", spare, "--wait=false")
@@ -93,18 +99,23 @@ func (e *env) standby(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 // says fails unless a verb has an exit code, and prints a text.
 func (e *env) says(t *testing.T, code int, want string, args ...string) {
 	t.Helper()
-	if r := e.plugin(t, time.Minute, args...); r.code != code || !regexp.MustCompile(want).MatchString(r.stdout+r.stderr) {
+	if r := e.plugin(t, time.Minute, args...); r.code != code ||
+		!regexp.MustCompile(want).MatchString(r.stdout+r.stderr) {
 		t.Errorf("%s: want exit code %d and %q, got %d:\n%s%s", args[0], code, want, r.code, r.stdout, r.stderr)
 	}
 }
 
 func (e *env) standbyAtRest(t *testing.T) {
-	e.kubectl(t, "-n", otherSite, "wait", "--for=condition=Ready", "sqlag/"+west, "sqli/"+spare, "--timeout=55s").must(t, 0)
+	e.kubectl(
+		t, "-n", otherSite, "wait", "--for=condition=Ready", "sqlag/"+west, "sqli/"+spare, "--timeout=55s",
+	).must(t, 0)
 	for _, name := range []string{west, spare} {
 		e.says(t, 0, `standby of east-\w+, \w+ behind`, "status", name, "-n", otherSite)
 	}
 	e.says(t, 0, "Standby: standby of east", "check", west, "-n", otherSite)
-	if r := e.kubectl(t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`); !strings.Contains(r.stderr, "cannot be removed from a standby") {
+	if r := e.kubectl(
+		t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`,
+	); !strings.Contains(r.stderr, "cannot be removed from a standby") {
 		t.Errorf("restoreFrom was removed: %s%s", r.stdout, r.stderr)
 	}
 }
@@ -113,7 +124,8 @@ func (e *env) standbyAtRest(t *testing.T) {
 func (e *env) rowsOn(t *testing.T, name string) (there map[int64]bool, newest int64) {
 	t.Helper()
 	there = map[int64]bool{}
-	for _, value := range e.query(t, name, "orders", "SELECT n FROM dbo.written WHERE client = N'standby'", "-n", otherSite) {
+	for _, value := range e.query(t, name, "orders", "SELECT n FROM dbo.written WHERE client = N'standby'",
+		"-n", otherSite) {
 		n, _ := strconv.ParseInt(value, 10, 64)
 		there[n], newest = true, max(newest, n)
 	}
@@ -137,18 +149,26 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 	}
 	g := e.standby(t)
 	opened := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable).LastTransitionTime
-	t.Logf("%d rows; %s from the last acknowledged write until the standby was available", told.Count, opened.Sub(told.LastAck).Round(time.Second))
-	if got := e.query(t, west, "master", "SELECT COUNT(*) AS n FROM sys.sql_logins WHERE name = N'newest'", "-n", otherSite); fmt.Sprint(got) != "[1]" {
+	t.Logf("%d rows; %s from the last acknowledged write until the standby was available",
+		told.Count, opened.Sub(told.LastAck).Round(time.Second))
+	if got := e.query(t, west, "master", "SELECT COUNT(*) AS n FROM sys.sql_logins WHERE name = N'newest'",
+		"-n", otherSite); fmt.Sprint(got) != "[1]" {
 		t.Errorf("the newest login: %v", got)
 	}
 	e.says(t, 0, "already happened", cutover...)
-	e.kubectl(t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`).must(t, 0)
-	eventually(t, "healthy and backed up in its own archive", time.Second, 2*time.Minute, func() bool { return backedUp(e.standby(t)) })
+	e.kubectl(
+		t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`,
+	).must(t, 0)
+	eventually(t, "healthy and backed up in its own archive", time.Second, 2*time.Minute, func() bool {
+		return backedUp(e.standby(t))
+	})
 	e.plugin(t, 2*time.Minute, "failover", west, "-n", otherSite, "--yes").must(t, 0)
 
 	// The source stays closed through a change of its primary.
 	e.plugin(t, 3*time.Minute, "failover", east, "-n", namespace, "--yes").must(t, 0)
-	e.waitGroup(t, east, "closed", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.Phase == v1alpha1.PhaseClosed })
+	e.waitGroup(t, east, "closed", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return g.Status.Phase == v1alpha1.PhaseClosed
+	})
 	e.says(t, 0, "other-site/west has taken over", "status", east, "-n", namespace)
 	e.says(t, 0, "Closed: closed, because", "check", east, "-n", namespace)
 	if now, err := w.report(t.Context()); err != nil || now.Count != told.Count {
@@ -158,7 +178,8 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 
 func (e *env) loseSource(t *testing.T, w *writer) {
 	e.skipWithout(t, needsProcesses)
-	if r := e.plugin(t, time.Minute, "reopen", east, "-n", namespace, "--yes"); r.code == 0 || !strings.Contains(r.stderr, "two writers") {
+	if r := e.plugin(t, time.Minute, "reopen", east, "-n", namespace, "--yes"); r.code == 0 ||
+		!strings.Contains(r.stderr, "two writers") {
 		t.Errorf("reopen does not warn: %s", r.stderr)
 	}
 	e.plugin(t, 3*time.Minute, "reopen", east, "-n", namespace, "--confirm", east).must(t, 0)
@@ -174,7 +195,8 @@ func (e *env) loseSource(t *testing.T, w *writer) {
 	})
 	told := e.destroy(t, w)
 
-	r := e.plugin(t, 5*time.Minute, "cutover", spare, "-n", otherSite, "--allow-data-loss", "--confirm", spare, "--timeout", "3m").must(t, 0)
+	r := e.plugin(t, 5*time.Minute, "cutover", spare, "-n", otherSite, "--allow-data-loss", "--confirm", spare,
+		"--timeout", "3m").must(t, 0)
 	found := regexp.MustCompile(`committed after\s+(\S+)`).FindStringSubmatch(r.stderr)
 	if found == nil {
 		t.Fatalf("the plan names no time:\n%s", r.stderr)
@@ -183,7 +205,8 @@ func (e *env) loseSource(t *testing.T, w *writer) {
 	there, newest := e.rowsOn(t, spare)
 	t.Logf("the plan promised the data of %s; rows %d to %d are lost", promised, newest+1, told.newest())
 	if missing := told.missing(there, newest); missing > 0 || !promised.After(samples[0].LastAck) {
-		t.Errorf("%d acknowledged rows below row %d are missing; the first sample is of %s", missing, newest, samples[0].LastAck)
+		t.Errorf("%d acknowledged rows below row %d are missing; the first sample is of %s",
+			missing, newest, samples[0].LastAck)
 	}
 	for _, s := range samples {
 		if s.LastAck.Before(promised) && s.newest() > newest {

@@ -38,8 +38,8 @@ func (e *env) local() bool {
 	return ok
 }
 
-// environ is the environment of a command that talks to the cluster. Only the user's own cluster, which CLUSTER=current asks for,
-// may need the user's proxy and cloud credentials.
+// environ is the environment of a command that talks to the cluster. Only the user's own cluster, which CLUSTER=current
+// asks for, may need the user's proxy and cloud credentials.
 func (e *env) environ() []string {
 	if e.users {
 		return append(os.Environ(), "KUBECONFIG="+e.cluster.Kubeconfig())
@@ -76,7 +76,8 @@ func (e *env) run(t *testing.T, timeout time.Duration, name string, args ...stri
 	r := result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()}
 	shown := r.stdout
 	if lines := strings.SplitAfter(shown, "\n"); len(lines) > 60 {
-		shown = strings.Join(lines[:8], "") + fmt.Sprintf("… %d lines …\n", len(lines)-16) + strings.Join(lines[len(lines)-8:], "")
+		shown = strings.Join(lines[:8], "") + fmt.Sprintf("… %d lines …\n", len(lines)-16) +
+			strings.Join(lines[len(lines)-8:], "")
 	}
 	t.Logf("$ %s %s  -> exit %d\n%s%s", filepath.Base(name), strings.Join(args, " "), r.code, shown, r.stderr)
 	return r
@@ -120,16 +121,22 @@ func (e *env) group(t *testing.T, name string) *v1alpha1.SQLServerAvailabilityGr
 }
 
 // waitGroup polls until the condition holds, and shows the status when it does not.
-func (e *env) waitGroup(t *testing.T, name, what string, timeout time.Duration, ok func(*v1alpha1.SQLServerAvailabilityGroup) bool) *v1alpha1.SQLServerAvailabilityGroup {
+func (e *env) waitGroup(
+	t *testing.T,
+	name, what string,
+	timeout time.Duration,
+	ok func(*v1alpha1.SQLServerAvailabilityGroup) bool,
+) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	begin := time.Now()
-	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, timeout, true, func(ctx context.Context) (bool, error) {
-		if err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
-			return false, nil //nolint:nilerr // the API server may be away: that is some tests' subject
-		}
-		return ok(g), nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, timeout, true,
+		func(ctx context.Context) (bool, error) {
+			if err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
+				return false, nil //nolint:nilerr // the API server may be away: that is some tests' subject
+			}
+			return ok(g), nil
+		})
 	if err != nil {
 		e.plugin(t, 20*time.Second, "status", name, "-n", namespace, "-v", "-o", "wide")
 		e.plugin(t, 20*time.Second, "logs", name, "-n", namespace, "--since", "3m", "--tail", "60")
@@ -187,7 +194,10 @@ func (e *env) startWriter(t *testing.T, ag, client, node string) *writer {
 	t.Helper()
 	g := e.group(t, ag)
 	secret, key := g.Spec.SAPasswordSecret(ag)
-	return e.runWriter(t, ag, client, node, "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
+	return e.runWriter(t, ag, client, node, "/secret", &corev1.SecretVolumeSource{
+		SecretName: secret,
+		Items:      []corev1.KeyToPath{{Key: key, Path: "password"}},
+	},
 		"-server", fmt.Sprintf("%s:%d", g.ListenerName(), v1alpha1.PortTDS))
 }
 
@@ -196,22 +206,37 @@ func (e *env) startWriter(t *testing.T, ag, client, node string) *writer {
 func (e *env) startApplication(t *testing.T, ag, secret string) *writer {
 	t.Helper()
 	dir := "/bindings/" + secret
-	return e.runWriter(t, ag, "application", "", dir, &corev1.SecretVolumeSource{SecretName: secret}, "-binding", dir, "-environment")
+	return e.runWriter(t, ag, "application", "", dir, &corev1.SecretVolumeSource{
+		SecretName: secret,
+	}, "-binding", dir, "-environment")
 }
 
-func (e *env) runWriter(t *testing.T, ag, client, node, dir string, secret *corev1.SecretVolumeSource, args ...string) *writer {
+func (e *env) runWriter(
+	t *testing.T,
+	ag, client, node, dir string,
+	secret *corev1.SecretVolumeSource,
+	args ...string,
+) *writer {
 	t.Helper()
 	w := &writer{e: e, name: "writer-" + client, ag: ag}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: w.name},
 		Spec: corev1.PodSpec{
-			NodeName: node, RestartPolicy: corev1.RestartPolicyNever, TerminationGracePeriodSeconds: new(int64),
-			Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
+			NodeName:                      node,
+			RestartPolicy:                 corev1.RestartPolicyNever,
+			TerminationGracePeriodSeconds: new(int64),
+			Tolerations:                   []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 			Containers: []corev1.Container{{
-				Name: "writer", Image: writerImage, ImagePullPolicy: corev1.PullNever, Args: append(args, "-client", client),
-				SecurityContext: &corev1.SecurityContext{ // for a namespace that enforces the restricted Pod Security Standard
-					RunAsNonRoot: new(true), AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-					SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+				Name:            "writer",
+				Image:           writerImage,
+				ImagePullPolicy: corev1.PullNever,
+				Args:            append(args, "-client", client),
+				// for a namespace that enforces the restricted Pod Security Standard
+				SecurityContext: &corev1.SecurityContext{
+					RunAsNonRoot:             new(true),
+					AllowPrivilegeEscalation: new(false),
+					Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+					SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "secret", MountPath: dir}},
 			}},
@@ -219,7 +244,11 @@ func (e *env) runWriter(t *testing.T, ag, client, node, dir string, secret *core
 		},
 	}
 	if slices.Contains(args, "-environment") {
-		pod.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: secret.SecretName}}}}
+		pod.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{
+			SecretRef: &corev1.SecretEnvSource{
+				LocalObjectReference: corev1.LocalObjectReference{Name: secret.SecretName},
+			},
+		}}
 	}
 	if err := e.client.Create(t.Context(), pod); err != nil {
 		t.Fatal(err)
@@ -251,7 +280,13 @@ func (w *writer) call(ctx context.Context, verb, path string) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	return cs.CoreV1().RESTClient().Verb(verb).Namespace(namespace).Resource("pods").Name(w.name + ":8080").SubResource("proxy").Suffix(path).DoRaw(ctx)
+	return cs.CoreV1().RESTClient().Verb(verb).
+		Namespace(namespace).
+		Resource("pods").
+		Name(w.name + ":8080").
+		SubResource("proxy").
+		Suffix(path).
+		DoRaw(ctx)
 }
 
 func (w *writer) direct(ctx context.Context, verb, path string) ([]byte, error) {
@@ -303,18 +338,19 @@ func (w *writer) waitCount(t *testing.T, n int64, timeout time.Duration) report 
 	t.Helper()
 	var first, last report
 	seen := false
-	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, timeout, true, func(ctx context.Context) (bool, error) {
-		r, err := w.report(ctx)
-		if err != nil {
-			return false, nil //nolint:nilerr // it is still starting, or its node is cut off
-		}
-		if !seen {
-			first = r
-			seen = true
-		}
-		last = r
-		return r.Count >= first.Count+n, nil
-	})
+	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, timeout, true,
+		func(ctx context.Context) (bool, error) {
+			r, err := w.report(ctx)
+			if err != nil {
+				return false, nil //nolint:nilerr // it is still starting, or its node is cut off
+			}
+			if !seen {
+				first = r
+				seen = true
+			}
+			last = r
+			return r.Count >= first.Count+n, nil
+		})
 	if err != nil {
 		t.Fatalf("%s: no %d more rows after %s; last error: %s", w.name, n, timeout, last.LastError)
 	}
@@ -329,7 +365,8 @@ func (w *writer) check(t *testing.T) report {
 		t.Fatalf("read the writer's report: %v", err)
 	}
 	out := w.e.plugin(t, time.Minute, "sql", w.ag, "-n", namespace, "-d", "orders", "-o", "csv",
-		"-Q", fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s' ORDER BY n", strings.TrimPrefix(w.name, "writer-")))
+		"-Q",
+		fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s' ORDER BY n", strings.TrimPrefix(w.name, "writer-")))
 	if out.code != 0 {
 		t.Fatalf("cannot read the rows back: %s", out.stderr)
 	}
@@ -354,7 +391,8 @@ func (w *writer) check(t *testing.T) report {
 			}
 		}
 	}
-	t.Logf("%s: %d rows acknowledged, %d missing, %d without an answer, longest gap %.1f s", w.name, r.Count, missing, len(r.Unknown), r.LongestGap)
+	t.Logf("%s: %d rows acknowledged, %d missing, %d without an answer, longest gap %.1f s",
+		w.name, r.Count, missing, len(r.Unknown), r.LongestGap)
 	return r
 }
 
@@ -382,7 +420,9 @@ func (e *env) watchEndpoints(t *testing.T, service string) *endpointWatch {
 			case <-tick.C:
 			}
 			var slices discoveryv1.EndpointSliceList
-			if err := e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{discoveryv1.LabelServiceName: service}); err != nil {
+			if err := e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{
+				discoveryv1.LabelServiceName: service,
+			}); err != nil {
 				continue
 			}
 			ready := readyEndpoints(slices.Items)

@@ -14,14 +14,32 @@ type need struct {
 }
 
 var (
-	needsProcesses    = need{reason: "it signals or inspects the processes of containers: use CLUSTER=local", met: (*env).local}
+	needsProcesses = need{
+		reason: "it signals or inspects the processes of containers: use CLUSTER=local",
+		met:    (*env).local,
+	}
 	needsNodeFaults   = need{reason: "it breaks a node: use CLUSTER=local", met: (*env).local}
 	needsPodAddresses = need{reason: "it connects to the addresses of pods: use CLUSTER=local", met: (*env).local}
-	needsVolumeDriver = need{reason: "its volumes grow, fill up or move between nodes: use CLUSTER=local", met: (*env).local}
-	needsServerFaults = need{reason: "it injects a fault into the simulated server: unset SQLSERVER_IMAGE", met: (*env).simulated}
-	needsFakeBackups  = need{reason: "it imports files that only the simulated server can restore: unset SQLSERVER_IMAGE", met: (*env).simulated}
-	needsFakeVersions = need{reason: "it upgrades between builds of the simulated server: unset SQLSERVER_IMAGE", met: (*env).simulated}
-	needs2022         = need{reason: "it needs SQL Server 2022 or later", met: func(e *env) bool { return !strings.Contains(e.image, ":201") }}
+	needsVolumeDriver = need{
+		reason: "its volumes grow, fill up or move between nodes: use CLUSTER=local",
+		met:    (*env).local,
+	}
+	needsServerFaults = need{
+		reason: "it injects a fault into the simulated server: unset SQLSERVER_IMAGE",
+		met:    (*env).simulated,
+	}
+	needsFakeBackups = need{
+		reason: "it imports files that only the simulated server can restore: unset SQLSERVER_IMAGE",
+		met:    (*env).simulated,
+	}
+	needsFakeVersions = need{
+		reason: "it upgrades between builds of the simulated server: unset SQLSERVER_IMAGE",
+		met:    (*env).simulated,
+	}
+	needs2022 = need{
+		reason: "it needs SQL Server 2022 or later",
+		met:    func(e *env) bool { return !strings.Contains(e.image, ":201") },
+	}
 )
 
 func (e *env) simulated() bool { return e.image == serverImage }
@@ -39,8 +57,8 @@ func (e *env) skipWithout(t *testing.T, needs ...need) {
 // inSuite tells whether make e2e-NAME runs the tests.
 func inSuite(name string) bool { return os.Getenv("KUBECTL_MSSQL_SUITE") == name }
 
-// suite skips a test unless make e2e-NAME runs it and its needs are met. It returns the cluster with the operator installed, and
-// with controllers that no earlier test has killed.
+// suite skips a test unless make e2e-NAME runs it and its needs are met. It returns the cluster with the operator
+// installed, and with controllers that no earlier test has killed.
 func suite(t *testing.T, name string, needs ...need) *env {
 	t.Helper()
 	e := shared

@@ -102,14 +102,17 @@ func (s *scene) watchRules(ctx context.Context, tl *timeline, node, service stri
 func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 	out := map[string]string{}
 	if a := s.authority(t); a.Exists {
-		text := fmt.Sprintf("holder %s, epoch %d, k=%d, %d unfenced", a.Holder.Replica, a.Epoch, a.Rule.K, len(a.Unfenced))
+		text := fmt.Sprintf("holder %s, epoch %d, k=%d, %d unfenced",
+			a.Holder.Replica, a.Epoch, a.Rule.K, len(a.Unfenced))
 		if a.Operation != nil {
 			text += fmt.Sprintf(", %s %s", a.Operation.Kind, a.Operation.Phase)
 		}
 		out["record"] = text
 	}
 	var pods corev1.PodList
-	if err := s.e.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: s.group}); err == nil {
+	if err := s.e.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance: s.group,
+	}); err == nil {
 		var labels []string
 		for _, p := range pods.Items {
 			s.address(p.Status.PodIP, p.Name)
@@ -120,7 +123,9 @@ func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 		out["labels"] = "[" + strings.Join(labels, ", ") + "]"
 	}
 	var slices discoveryv1.EndpointSliceList
-	if err := s.e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{discoveryv1.LabelServiceName: s.group + "-rw"}); err == nil {
+	if err := s.e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{
+		discoveryv1.LabelServiceName: s.group + "-rw",
+	}); err == nil {
 		out["endpoints"] = "[" + strings.Join(readyEndpoints(slices.Items), ", ") + "]"
 	}
 	if p := s.e.actingController(t); p != nil {

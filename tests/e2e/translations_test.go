@@ -43,20 +43,24 @@ func TestOptionsTranslations(t *testing.T) {
 func (e *env) waitSettled(t *testing.T, o *unstructured.Unstructured) {
 	t.Helper()
 	var conditions []any
-	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 4*time.Minute, true, func(ctx context.Context) (bool, error) {
-		if err := e.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
-			return false, err
-		}
-		conditions, _, _ = unstructured.NestedSlice(o.Object, "status", "conditions")
-		is := map[any]any{}
-		for _, c := range conditions {
-			if c, ok := c.(map[string]any); ok {
-				is[c["type"]] = c["status"]
+	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 4*time.Minute, true,
+		func(ctx context.Context) (bool, error) {
+			if err := e.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+				return false, err
 			}
-		}
-		return is[v1alpha1.ConditionReady] == "True" && is[v1alpha1.ConditionProgressing] == "False" && is[v1alpha1.ConditionDegraded] == "False" &&
-			is[v1alpha1.ConditionHealthy] != "False" && is[v1alpha1.ConditionSettingsIgnored] != "True", nil
-	})
+			conditions, _, _ = unstructured.NestedSlice(o.Object, "status", "conditions")
+			is := map[any]any{}
+			for _, c := range conditions {
+				if c, ok := c.(map[string]any); ok {
+					is[c["type"]] = c["status"]
+				}
+			}
+			return is[v1alpha1.ConditionReady] == "True" &&
+				is[v1alpha1.ConditionProgressing] == "False" &&
+				is[v1alpha1.ConditionDegraded] == "False" &&
+				is[v1alpha1.ConditionHealthy] != "False" &&
+				is[v1alpha1.ConditionSettingsIgnored] != "True", nil
+		})
 	if err != nil {
 		t.Errorf("%s %s is not healthy: %v\n%v", o.GetKind(), o.GetName(), err, conditions)
 	}

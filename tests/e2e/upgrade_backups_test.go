@@ -28,29 +28,39 @@ func (s *upgrade) makeStandby(t *testing.T) *upgradedBackups {
 	b.moment = s.client.mark(t)
 	s.old.query(t, s.group, "orders", "INSERT dbo.sides VALUES (N'after')")
 
-	s.old.plugin(t, 5*time.Minute, "create", "ag", b.standby, "-n", namespace, "--replicas", "2", "--database", "orders", "--accept-eula", "--image", s.e.image,
-		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
-		"--restore-secret", storeSecret, "--restore-server", s.group, "--recovery-key-secret", v1alpha1.RecoverySecretName(s.group), "--restore-follow").must(t, 0)
+	s.old.plugin(t, 5*time.Minute, "create", "ag", b.standby, "-n", namespace, "--replicas", "2", "--database",
+		"orders", "--accept-eula", "--image", s.e.image,
+		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m", "--restore-from",
+		storeURL, "--restore-endpoint", storeEndpoint,
+		"--restore-secret", storeSecret, "--restore-server", s.group, "--recovery-key-secret",
+		v1alpha1.RecoverySecretName(s.group), "--restore-follow").must(t, 0)
 	b.began = b.waitPast(t, b.moment)
 	return b
 }
 
-// waitPast waits until the standby has all databases, and orders as of a later moment. Idle databases have fewer log backups.
+// waitPast waits until the standby has all databases, and orders as of a later moment. Idle databases
+// have fewer log backups.
 func (b *upgradedBackups) waitPast(t *testing.T, m mark) *v1alpha1.ServerRestoreStatus {
 	t.Helper()
-	return b.e.waitGroup(t, b.standby, "a standby past "+m.at.Format(time.TimeOnly), 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		r := g.Status.Restore
-		if r == nil || r.Reason != v1alpha1.ReasonStandby || slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.State != "Restored" }) {
-			return false
-		}
-		return slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool {
-			until, _ := time.Parse(time.RFC3339, d.RestoredTo)
-			return d.Name == "orders" && until.After(m.at)
-		})
-	}).Status.Restore
+	return b.e.waitGroup(t, b.standby, "a standby past "+m.at.Format(time.TimeOnly),
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			r := g.Status.Restore
+			if r == nil ||
+				r.Reason != v1alpha1.ReasonStandby ||
+				slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool {
+					return d.State != "Restored"
+				}) {
+				return false
+			}
+			return slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool {
+				until, _ := time.Parse(time.RFC3339, d.RestoredTo)
+				return d.Name == "orders" && until.After(m.at)
+			})
+		}).Status.Restore
 }
 
-// follows checks that the present moment reaches the standby through the same archive, without a new start. It returns that moment.
+// follows checks that the present moment reaches the standby through the same archive, without a new
+// start. It returns that moment.
 func (b *upgradedBackups) follows(t *testing.T) mark {
 	t.Helper()
 	m := b.client.mark(t)
@@ -75,7 +85,8 @@ func (b *upgradedBackups) restore(t *testing.T, name string) {
 	}
 }
 
-// openStandby replaces a pod of the standby, so that a new instance manager continues from the release's files, and cuts over.
+// openStandby replaces a pod of the standby, so that a new instance manager continues from the release's
+// files, and cuts over.
 func (b *upgradedBackups) openStandby(t *testing.T) {
 	pod := b.standby + "-0"
 	was := b.servers(t)[pod]
@@ -85,7 +96,8 @@ func (b *upgradedBackups) openStandby(t *testing.T) {
 		return now != "" && now != was
 	})
 	m := b.follows(t)
-	b.e.plugin(t, 4*time.Minute, "cutover", b.standby, "-n", namespace, "--allow-data-loss", "--confirm", b.standby, "--timeout", "3m").must(t, 0)
+	b.e.plugin(t, 4*time.Minute, "cutover", b.standby, "-n", namespace, "--allow-data-loss", "--confirm", b.standby,
+		"--timeout", "3m").must(t, 0)
 	b.e.waitGroup(t, b.standby, "healthy", 2*time.Minute, healthy)
 	reader := writer{e: b.e, name: b.client.name, ag: b.standby}
 	there, _ := reader.rows(t, "orders")

@@ -62,7 +62,9 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	old := e.release(t, r)
 	// Groups of other tests would only cost time.
 	for _, kind := range []client.Object{&v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}} {
-		if err := e.client.DeleteAllOf(t.Context(), kind, client.InNamespace(namespace)); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
+		if err := e.client.DeleteAllOf(
+			t.Context(), kind, client.InNamespace(namespace),
+		); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 			t.Fatal(err)
 		}
 	}
@@ -99,7 +101,8 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	}
 	if r.first() {
 		for _, replica := range s.replicas(t) { // each with a SID of its own, as people make them by hand
-			e.plugin(t, time.Minute, "sql", s.group, "-n", namespace, "--replica", replica, "-Q", "CREATE LOGIN [books] WITH PASSWORD = N'Their-0wn;Passw0rd'").must(t, 0)
+			e.plugin(t, time.Minute, "sql", s.group, "-n", namespace, "--replica", replica, "-Q",
+				"CREATE LOGIN [books] WITH PASSWORD = N'Their-0wn;Passw0rd'").must(t, 0)
 		}
 	}
 	settings := e.settings(t)
@@ -127,7 +130,9 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	})
 	if backups != nil { // the later steps do not depend on these
 		t.Run("a new instance manager continues the standby, which opens with the rows", backups.openStandby)
-		t.Run("an old instance manager restores a moment from before the upgrade", func(t *testing.T) { backups.restore(t, "by_old") })
+		t.Run("an old instance manager restores a moment from before the upgrade", func(t *testing.T) {
+			backups.restore(t, "by_old")
+		})
 	}
 	if wholeUpgrade() {
 		step("all instance managers are old", func(t *testing.T) { s.goThrough(t, e, s.rested(t)) })
@@ -175,14 +180,22 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 // is upgraded is therefore on servers that say and do what it expects.
 func (e *env) makeOlder(t *testing.T) {
 	t.Helper()
-	flags := []string{"-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m"}
+	flags := []string{
+		"-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi",
+		"--cpu", "10m",
+	}
 	create := func(args ...string) string {
 		return e.plugin(t, time.Minute, append(append([]string{"create"}, args...), flags...)...).must(t, 0).stdout
 	}
 	create(append([]string{"ag", unmade.group, "--wait=false"}, unmade.flags...)...)
 	create("instance", "alone", "--wait=false")
 	manifest := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal([]byte(create(append([]string{"ag", older.group, "--database", "orders", "--dry-run=client", "-o", "yaml"}, older.flags...)...)), &manifest.Object); err != nil {
+	if err := yaml.Unmarshal(
+		[]byte(create(append([]string{
+			"ag", older.group, "--database", "orders", "--dry-run=client", "-o", "yaml",
+		}, older.flags...)...)),
+		&manifest.Object,
+	); err != nil {
 		t.Fatal(err)
 	}
 	readings := map[string]any{"name": "MSSQLSIM_READINGS", "value": "ClusterTypeInCapitals=true,SeedingChecksEnd=true"}
@@ -193,33 +206,48 @@ func (e *env) makeOlder(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.waitGroup(t, older.group, "healthy", 4*time.Minute, healthy)
-	g := e.waitGroup(t, unmade.group, "created on its server", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return len(g.Status.ReplicaStatuses) == 1 && g.Status.ReplicaStatuses[0].Role == "PRIMARY"
-	})
+	g := e.waitGroup(t, unmade.group, "created on its server", time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return len(g.Status.ReplicaStatuses) == 1 && g.Status.ReplicaStatuses[0].Role == "PRIMARY"
+		})
 	if g.Status.InitializationComplete {
 		t.Errorf("release %s makes a group on a server that says external", releases[0].version)
 	}
-	e.plugin(t, 2*time.Minute, "status", "alone", "-n", namespace, "--exit-code", "-w", "--until=healthy", "--timeout", "1m").must(t, 0)
+	e.plugin(t, 2*time.Minute, "status", "alone", "-n", namespace, "--exit-code", "-w", "--until=healthy", "--timeout",
+		"1m").must(t, 0)
 }
 
 // makeDeclared has the release make a group with a declared database and login, and an instance.
 func (e *env) makeDeclared(t *testing.T, top topology) {
 	t.Helper()
-	flags := []string{"-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m"}
-	e.plugin(t, time.Minute, slices.Concat([]string{"create", "instance", top.group + "-i", "--wait=false"}, flags)...).must(t, 0)
-	e.plugin(t, 5*time.Minute, slices.Concat([]string{"create", "ag", top.group, "--database", "orders"}, top.flags, flags)...).must(t, 0)
-	database := &v1alpha1.SQLServerDatabase{Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: top.group}, Name: "billing"}}
+	flags := []string{
+		"-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi",
+		"--cpu", "10m", "--timeout", "4m",
+	}
+	e.plugin(t, time.Minute,
+		slices.Concat([]string{"create", "instance", top.group + "-i", "--wait=false"}, flags)...).must(t, 0)
+	e.plugin(t, 5*time.Minute,
+		slices.Concat([]string{"create", "ag", top.group, "--database", "orders"}, top.flags, flags)...).must(t, 0)
+	database := &v1alpha1.SQLServerDatabase{
+		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: top.group}, Name: "billing"},
+	}
 	database.Namespace = namespace
 	database.Name = top.group
-	login := &v1alpha1.SQLServerLogin{ObjectMeta: database.ObjectMeta, Spec: v1alpha1.SQLServerLoginSpec{
-		ServerRef: database.Spec.ServerRef, Name: "books", Databases: []v1alpha1.LoginDatabase{{Name: "billing", Roles: []string{"db_datareader"}}},
-	}}
+	login := &v1alpha1.SQLServerLogin{
+		ObjectMeta: database.ObjectMeta,
+		Spec: v1alpha1.SQLServerLoginSpec{
+			ServerRef: database.Spec.ServerRef,
+			Name:      "books",
+			Databases: []v1alpha1.LoginDatabase{{Name: "billing", Roles: []string{"db_datareader"}}},
+		},
+	}
 	if err := errors.Join(e.client.Create(t.Context(), database), e.client.Create(t.Context(), login)); err != nil {
 		t.Fatal(err)
 	}
 	e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", "sqldb/"+top.group).must(t, 0)
 	e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", "sqllogin/"+top.group).must(t, 0)
-	e.plugin(t, 2*time.Minute, "status", top.group+"-i", "-n", namespace, "--exit-code", "-w", "--until=healthy", "--timeout", "1m").must(t, 0)
+	e.plugin(t, 2*time.Minute, "status", top.group+"-i", "-n", namespace, "--exit-code", "-w", "--until=healthy",
+		"--timeout", "1m").must(t, 0)
 }
 
 // startInstanceWriter creates the database orders on an instance, and runs a client that writes to it.
@@ -231,18 +259,27 @@ func (e *env) startInstanceWriter(t *testing.T, name string) *writer {
 	}
 	e.query(t, name, "master", "CREATE DATABASE orders")
 	secret, key := i.Spec.SAPasswordSecret(name)
-	return e.runWriter(t, name, name, "", "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
+	return e.runWriter(t, name, name, "", "/secret", &corev1.SecretVolumeSource{
+		SecretName: secret,
+		Items:      []corev1.KeyToPath{{Key: key, Path: "password"}},
+	},
 		"-server", fmt.Sprintf("%s:%d", i.ServiceName(), v1alpha1.PortTDS))
 }
 
-// declaredAreReady has the new operator look at the database and the login, and shows that the login's Secrets stay as they are.
+// declaredAreReady has the new operator look at the database and the login, and shows that the login's
+// Secrets stay as they are.
 func (s *upgrade) declaredAreReady(t *testing.T) {
 	t.Helper()
 	secrets := s.secrets(t)
-	s.e.kubectl(t, "patch", "-n", namespace, "sqldb/"+s.group, "--type=merge", "-p", `{"spec":{"joinMode":"Manual"}}`).must(t, 0)
-	s.e.kubectl(t, "patch", "-n", namespace, "sqllogin/"+s.group, "--type=merge", "-p", `{"spec":{"databases":[{"name":"billing","roles":["db_datareader","db_datawriter"]}]}}`).must(t, 0)
+	s.e.kubectl(
+		t, "patch", "-n", namespace, "sqldb/"+s.group, "--type=merge", "-p", `{"spec":{"joinMode":"Manual"}}`,
+	).must(t, 0)
+	s.e.kubectl(t, "patch", "-n", namespace, "sqllogin/"+s.group, "--type=merge", "-p",
+		`{"spec":{"databases":[{"name":"billing","roles":["db_datareader","db_datawriter"]}]}}`).must(t, 0)
 	for _, object := range []string{"sqldb/" + s.group, "sqllogin/" + s.group} {
-		s.e.kubectl(t, "wait", "-n", namespace, "--for=jsonpath={.status.observedGeneration}=2", "--timeout=55s", object).must(t, 0)
+		s.e.kubectl(
+			t, "wait", "-n", namespace, "--for=jsonpath={.status.observedGeneration}=2", "--timeout=55s", object,
+		).must(t, 0)
 		s.e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", object).must(t, 0)
 	}
 	s.keepSecrets(t, secrets)
@@ -257,7 +294,8 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 	}
 	all := map[string][sha256.Size]byte{}
 	for _, secret := range list.Items {
-		if strings.HasPrefix(secret.Name, s.group+"-") || (strings.HasPrefix(secret.Name, "alone-") && s.group == older.group) {
+		if strings.HasPrefix(secret.Name, s.group+"-") ||
+			(strings.HasPrefix(secret.Name, "alone-") && s.group == older.group) {
 			for key, value := range secret.Data {
 				if key == backup.CredentialsFile {
 					value = withoutManifestKey(t, value)
@@ -330,7 +368,8 @@ func (s *upgrade) quietly(t *testing.T, change func()) {
 		}
 	}
 	for i, w := range s.clients {
-		if after := w.waitCount(t, 20, time.Minute); len(after.Unknown) > len(before[i].Unknown) || after.LastError != before[i].LastError {
+		if after := w.waitCount(t, 20, time.Minute); len(after.Unknown) > len(before[i].Unknown) ||
+			after.LastError != before[i].LastError {
 			t.Errorf("a write to %s failed: %s", w.ag, after.LastError)
 		}
 	}
@@ -358,7 +397,8 @@ func (s *upgrade) logins(t *testing.T) map[string]string {
 	all := map[string]string{}
 	for _, r := range s.replicas(t) {
 		all[r] = s.e.plugin(t, time.Minute, "sql", s.group, "-n", namespace, "--replica", r, "-o", "csv", "-Q",
-			"SELECT name, sid, password_hash, is_disabled FROM sys.sql_logins WHERE name NOT LIKE N'kubectl%' AND name NOT LIKE N'##%' ORDER BY name").must(t, 0).stdout
+			"SELECT name, sid, password_hash, is_disabled FROM sys.sql_logins WHERE name NOT LIKE N'kubectl%' AND "+
+				"name NOT LIKE N'##%' ORDER BY name").must(t, 0).stdout
 		if !strings.Contains(all[r], "books") {
 			t.Errorf("the login books is missing on %s:\n%s", r, all[r])
 		}
@@ -379,7 +419,9 @@ func (s *upgrade) replicas(t *testing.T) []string {
 func (s *upgrade) servers(t *testing.T) map[string]string {
 	t.Helper()
 	var pods corev1.PodList
-	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelReplica}); err != nil {
+	if err := s.e.client.List(
+		t.Context(), &pods, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelReplica},
+	); err != nil {
 		t.Fatal(err)
 	}
 	all := map[string]string{}
@@ -392,7 +434,12 @@ func (s *upgrade) servers(t *testing.T) map[string]string {
 // watchPhases gives, at the end, every phase that the status has said since.
 func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 	t.Helper()
-	w, err := s.e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": s.group})
+	w, err := s.e.quick.Watch(
+		t.Context(),
+		&v1alpha1.SQLServerAvailabilityGroupList{},
+		client.InNamespace(namespace),
+		client.MatchingFields{"metadata.name": s.group},
+	)
 	if err != nil {
 		t.Fatalf("watch the status: %v", err)
 	}
@@ -417,7 +464,10 @@ func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 func (s *upgrade) rested(t *testing.T) string {
 	t.Helper()
 	var pods corev1.PodList
-	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelAG: s.group, v1alpha1.LabelRole: "secondary"}); err != nil || len(pods.Items) == 0 {
+	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
+		v1alpha1.LabelAG:   s.group,
+		v1alpha1.LabelRole: "secondary",
+	}); err != nil || len(pods.Items) == 0 {
 		t.Fatalf("find the secondaries: %d, %v", len(pods.Items), err)
 	}
 	return slices.MinFunc(pods.Items, func(a, b corev1.Pod) int { return cmp.Compare(restarts(&a), restarts(&b)) }).Name
@@ -426,9 +476,10 @@ func (s *upgrade) rested(t *testing.T) string {
 func (s *upgrade) switchOver(t *testing.T, by *env, replica string) {
 	t.Helper()
 	by.plugin(t, 3*time.Minute, "failover", s.group, "-n", namespace, "--to", replica, "--yes").must(t, 0)
-	s.e.waitGroup(t, s.group, "healthy after the switchover", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.PrimaryReplica == replica
-	})
+	s.e.waitGroup(t, s.group, "healthy after the switchover",
+		2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.PrimaryReplica == replica
+		})
 }
 
 // goThrough moves the primary to a replica, kills it there, and fences another one.
@@ -438,9 +489,10 @@ func (s *upgrade) goThrough(t *testing.T, by *env, replica string) {
 	epoch := s.authority(t).Epoch
 	s.signal(t, replica, "KILL")
 	s.waitGranted(t, epoch)
-	g := s.e.waitGroup(t, s.group, "healthy after the primary's death", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.Authority != nil && g.Status.Authority.Epoch > epoch
-	})
+	g := s.e.waitGroup(t, s.group, "healthy after the primary's death",
+		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.Authority != nil && g.Status.Authority.Epoch > epoch
+		})
 	s.client.waitCount(t, 20, time.Minute)
 	s.client.check(t)
 
@@ -459,7 +511,10 @@ func (s *upgrade) goThrough(t *testing.T, by *env, replica string) {
 func (e *env) settings(t *testing.T) manifests.Options {
 	t.Helper()
 	var cm corev1.ConfigMap
-	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.SettingsName}, &cm); err != nil {
+	if err := e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: manifests.DefaultNamespace,
+		Name:      manifests.SettingsName,
+	}, &cm); err != nil {
 		t.Fatal(err)
 	}
 	s, err := manifests.ReadSettings(&cm)

@@ -16,14 +16,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
 
-// Memory, speed and a broken connection with one large file, into an instance. KUBECTL_MSSQL_IMPORT_SIZE is its size, below 4Gi.
-// The volumes of the local cluster are on this machine's disk, a tenth of which must stay free beside five copies of the file.
+// Memory, speed and a broken connection with one large file, into an instance. KUBECTL_MSSQL_IMPORT_SIZE
+// is its size, below 4Gi.
+// The volumes of the local cluster are on this machine's disk, a tenth of which must stay free beside
+// five copies of the file.
 func TestImportLargeFile(t *testing.T) {
 	const mostMemory, mostAgain, rounds = 150 << 20, 64 << 20, 3 // what is sent again was in the buffers of the sockets
 	e := suite(t, "import", needsFakeBackups, needsProcesses)
 	size := resource.MustParse(cmp.Or(os.Getenv("KUBECTL_MSSQL_IMPORT_SIZE"), "2Gi"))
 	m := &mover{env: e, server: "bulk", old: windows.Start(t, windows.Options{})}
-	e.plugin(t, 6*time.Minute, "create", "instance", m.server, "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent",
+	e.plugin(t, 6*time.Minute, "create", "instance", m.server, "-n", namespace, "--accept-eula", "--image", e.image,
+		"--image-pull-policy", "IfNotPresent",
 		"--storage", "20Gi", "--cpu", "10m", "--timeout", "5m").must(t, 0)
 	t.Cleanup(func() { m.drop(t, &v1alpha1.SQLServerInstance{}) })
 	pod, file := m.server+"-0", m.large("Large", size.Value())
@@ -39,7 +42,8 @@ func TestImportLargeFile(t *testing.T) {
 		t.Errorf("more than %d MiB were sent again", mostAgain>>20)
 	}
 	for _, process := range []string{"database import", "instance run", "instance receive"} {
-		if t.Logf("peak memory of %s: %d MiB", process, peaks[process]>>20); peaks[process] == 0 || peaks[process] > mostMemory {
+		if t.Logf("peak memory of %s: %d MiB", process, peaks[process]>>20); peaks[process] == 0 ||
+			peaks[process] > mostMemory {
 			t.Errorf("%s: want a peak of at most %d MiB", process, mostMemory>>20)
 		}
 	}
@@ -50,10 +54,13 @@ func TestImportLargeFile(t *testing.T) {
 	var ours, theirs []float64
 	for i := range rounds {
 		began := time.Now()
-		e.run(t, 10*time.Minute, "kubectl", "-n", namespace, "cp", file, pod+":"+v1alpha1.DirData+"/copy.bak").must(t, 0)
+		e.run(
+			t, 10*time.Minute, "kubectl", "-n", namespace, "cp", file, pod+":"+v1alpha1.DirData+"/copy.bak",
+		).must(t, 0)
 		theirs = append(theirs, time.Since(began).Seconds())
 		e.kubectl(t, "-n", namespace, "exec", pod, "--", "rm", v1alpha1.DirData+"/copy.bak").must(t, 0)
-		ours = append(ours, uploadOf(t, e.start(t, append(args, fmt.Sprint("round", i))...).wait(t).tells(t, exit.OK)).Seconds)
+		ours = append(ours,
+			uploadOf(t, e.start(t, append(args, fmt.Sprint("round", i))...).wait(t).tells(t, exit.OK)).Seconds)
 	}
 	ratio := slices.Min(theirs) / slices.Min(ours)
 	t.Logf("the upload took %.1f s and kubectl cp %.1f s: %.2f times its speed", ours, theirs, ratio)
@@ -62,8 +69,8 @@ func TestImportLargeFile(t *testing.T) {
 	}
 }
 
-// peakMemory watches a command and the processes of a container until the command ends. It returns their largest resident sets in
-// bytes, by their first two arguments.
+// peakMemory watches a command and the processes of a container until the command ends. It returns their largest
+// resident sets in bytes, by their first two arguments.
 func peakMemory(t *testing.T, r *running, container string) map[string]int64 {
 	t.Helper()
 	peaks := map[string]int64{}

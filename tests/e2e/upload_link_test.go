@@ -32,7 +32,11 @@ func (e *env) link(t *testing.T, bytes int64) *link {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = listener.Close() })
-	l := &link{flags: []string{"--server", "https://" + listener.Addr().String(), "--tls-server-name", target.Hostname()}, held: make(chan struct{}), cut: make(chan bool, 1)}
+	l := &link{
+		flags: []string{"--server", "https://" + listener.Addr().String(), "--tls-server-name", target.Hostname()},
+		held:  make(chan struct{}),
+		cut:   make(chan bool, 1),
+	}
 	var first sync.Once
 	relay := func(from net.Conn) {
 		defer func() { _ = from.Close() }()
@@ -89,7 +93,12 @@ type running struct {
 
 func (e *env) start(t *testing.T, args ...string) *running {
 	t.Helper()
-	r := &running{Cmd: exec.CommandContext(t.Context(), filepath.Join(e.bin, "kubectl-mssql"), append(args, "--timeout", "10m")...), ended: make(chan struct{})}
+	r := &running{
+		Cmd: exec.CommandContext(
+			t.Context(), filepath.Join(e.bin, "kubectl-mssql"), append(args, "--timeout", "10m")...,
+		),
+		ended: make(chan struct{}),
+	}
 	r.Env = e.environ()
 	r.Stdout = &r.stdout
 	r.Stderr = &r.stderr

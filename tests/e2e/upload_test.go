@@ -90,7 +90,8 @@ func (m *mover) arrived(t *testing.T, database, rows string) {
 		t.Errorf("%s has the rows %s, want %s", database, got, rows)
 	}
 	for _, replica := range m.waitGroup(t, m.server, "healthy", 2*time.Minute, healthy).ReplicaNames() {
-		count := "SELECT COUNT(*) AS n FROM sys.databases WHERE replica_id IS NOT NULL AND name = N'" + strings.ReplaceAll(database, "'", "''") + "'"
+		count := "SELECT COUNT(*) AS n FROM sys.databases WHERE replica_id IS NOT NULL AND name = N'" +
+			strings.ReplaceAll(database, "'", "''") + "'"
 		if got := m.query(t, m.server, "master", count, "--replica", replica); strings.Join(got, "") != "1" {
 			t.Errorf("%s does not have %s in the group", replica, database)
 		}
@@ -102,11 +103,14 @@ func (m *mover) arrived(t *testing.T, database, rows string) {
 func (m *mover) leftNothing(t *testing.T, object string) {
 	t.Helper()
 	for _, replica := range m.group(t, m.server).ReplicaNames() {
-		if left := m.kubectl(t, "-n", namespace, "exec", replica, "--", "sh", "-c", "ls -d "+v1alpha1.DirData+"/spool/upload-* 2>/dev/null; true").must(t, 0).stdout; left != "" {
+		if left := m.kubectl(t, "-n", namespace, "exec", replica, "--", "sh", "-c",
+			"ls -d "+v1alpha1.DirData+"/spool/upload-* 2>/dev/null; true").must(t, 0).stdout; left != "" {
 			t.Errorf("%s still has %s", replica, left)
 		}
 	}
-	if all := m.kubectl(t, "-n", namespace, "get", "sqldb", "-o", `jsonpath={.items[?(@.spec.serverRef.name=="`+m.server+`")].metadata.name}`).must(t, 0).stdout; object != "" && strings.Contains(all, object) {
+	if all := m.kubectl(t, "-n", namespace, "get", "sqldb", "-o",
+		`jsonpath={.items[?(@.spec.serverRef.name=="`+m.server+`")].metadata.name}`).must(t, 0).stdout; object != "" &&
+		strings.Contains(all, object) {
 		t.Errorf("an object is left:\n%s", all)
 	}
 }
@@ -129,9 +133,12 @@ func saveAs(t *testing.T, path string, content []byte) string {
 
 func (m *mover) firstDay(t *testing.T) {
 	file := m.old.Sales()
-	m.verb(t, "import", file, "--dry-run").tells(t, exit.OK, "Import database Sales", windows.Name, "nothing was changed")
+	m.verb(t, "import", file, "--dry-run").tells(
+		t, exit.OK, "Import database Sales", windows.Name, "nothing was changed",
+	)
 	m.leftNothing(t, "sales")
-	m.verb(t, "import", file).tells(t, exit.OK, "FULL", "user web has no login", "COMPATIBILITY_LEVEL", "Latin1_General_CI_AS", "-d Sales -n "+namespace)
+	m.verb(t, "import", file).tells(t, exit.OK, "FULL", "user web has no login", "COMPATIBILITY_LEVEL",
+		"Latin1_General_CI_AS", "-d Sales -n "+namespace)
 	m.arrived(t, "Sales", "1 2 3")
 	m.verb(t, "import", file, "-o", "json").tells(t, exit.OK, `"result": "AlreadySo"`)
 
@@ -145,11 +152,14 @@ func (m *mover) firstDay(t *testing.T) {
 func (m *mover) roles(t *testing.T) {
 	file := m.large("Roles", 1)
 	m.kubectl(t, "apply", "-f", "../../deploy/rbac/operate.yaml").must(t, 0)
-	m.kubectl(t, "-n", namespace, "create", "rolebinding", "importer", "--clusterrole", "kubectl-mssql-operate", "--user", "importer").must(t, 0)
+	m.kubectl(t, "-n", namespace, "create", "rolebinding", "importer", "--clusterrole", "kubectl-mssql-operate",
+		"--user", "importer").must(t, 0)
 	m.verb(t, "import", file, "--as", "importer").tells(t, exit.Forbidden, "pods/exec", "--source")
 	m.kubectl(t, "-n", namespace, "create", "role", "upload", "--verb", "get,create", "--resource", "pods/exec",
 		"--resource-name", m.server+"-0", "--resource-name", m.server+"-1", "--resource-name", m.server+"-2").must(t, 0)
-	m.kubectl(t, "-n", namespace, "create", "rolebinding", "upload", "--role", "upload", "--user", "importer").must(t, 0)
+	m.kubectl(
+		t, "-n", namespace, "create", "rolebinding", "upload", "--role", "upload", "--user", "importer",
+	).must(t, 0)
 	m.verb(t, "import", file, "--as", "importer").tells(t, exit.OK)
 	m.arrived(t, "Roles", "7")
 }
@@ -192,7 +202,9 @@ func (m *mover) badFiles(t *testing.T) {
 		huge:                                                         "which can spare",
 	} {
 		r := m.verb(t, "import", file).tells(t, exit.Refused, sentence)
-		if early := sentence == "is a .bacpac export" || sentence == "is not a SQL Server backup" || file == huge; early && strings.Contains(r.stderr, "sending the files") {
+		if early := sentence == "is a .bacpac export" ||
+			sentence == "is not a SQL Server backup" ||
+			file == huge; early && strings.Contains(r.stderr, "sending the files") {
 			t.Errorf("%s was sent, although its start tells", file)
 		}
 		m.leftNothing(t, "bad")
@@ -203,7 +215,8 @@ func (m *mover) badFiles(t *testing.T) {
 func (m *mover) stopped(t *testing.T, file, name string) {
 	t.Helper()
 	link := m.link(t, 24<<20)
-	run := m.start(t, append([]string{"database", "import", m.server, "-n", namespace, file, "--database", name}, link.flags...)...)
+	run := m.start(t,
+		append([]string{"database", "import", m.server, "-n", namespace, file, "--database", name}, link.flags...)...)
 	link.await(t, run)
 	_ = run.Process.Signal(os.Interrupt) // the result shows if it has ended
 	link.resume(false)
@@ -214,10 +227,13 @@ func (m *mover) interrupted(t *testing.T) {
 	file := m.large("Paused", 96<<20)
 	m.stopped(t, file, "Paused")
 	eventually(t, "shown by status", time.Second, time.Minute, func() bool {
-		return strings.Contains(m.plugin(t, time.Minute, "status", m.server, "-n", namespace).stdout, "waits for the backup files")
+		return strings.Contains(m.plugin(t, time.Minute, "status", m.server, "-n", namespace).stdout,
+			"waits for the backup files")
 	})
 	m.verb(t, "list").tells(t, exit.OK, v1alpha1.ReasonWaitingForUpload)
-	if u := uploadOf(t, m.verb(t, "import", file, "--database", "Paused", "-o", "json").tells(t, exit.OK)); u.SentBytes > u.Bytes-20<<20 {
+	if u := uploadOf(t, m.verb(
+		t, "import", file, "--database", "Paused", "-o", "json",
+	).tells(t, exit.OK)); u.SentBytes > u.Bytes-20<<20 {
 		t.Errorf("the second command has sent %d of %d bytes", u.SentBytes, u.Bytes)
 	}
 	m.arrived(t, "Paused", "7")
@@ -232,7 +248,8 @@ func (m *mover) canceled(t *testing.T) {
 
 func (m *mover) switchedOver(t *testing.T) {
 	link := m.link(t, 24<<20)
-	run := m.start(t, append([]string{"database", "import", m.server, "-n", namespace, m.large("Moved", 96<<20)}, link.flags...)...)
+	run := m.start(t,
+		append([]string{"database", "import", m.server, "-n", namespace, m.large("Moved", 96<<20)}, link.flags...)...)
 	link.await(t, run)
 	m.plugin(t, 2*time.Minute, "failover", m.server, "-n", namespace, "--yes").must(t, 0)
 	link.resume(true)
@@ -246,10 +263,15 @@ func (m *mover) cutOver(t *testing.T) {
 	m.old.Create("Shop", "FULL")
 	m.old.Insert("Shop", 1)
 	source.ship(t, windows.Full)
-	flags := []string{"--source", "old", "--source-url", "s3://backups/moving", "--source-endpoint", storeEndpoint, "--source-secret", storeSecret}
+	flags := []string{
+		"--source", "old", "--source-url", "s3://backups/moving", "--source-endpoint", storeEndpoint, "--source-secret",
+		storeSecret,
+	}
 	m.verb(t, "import", append(flags, "--path", "nowhere/")...).tells(t, exit.Refused, "there are no files")
 	m.leftNothing(t, "nowhere")
-	m.verb(t, "import", append(flags, "--path", "shop/", "--new-name", "Store", "--follow")...).tells(t, exit.OK, "database cutover "+m.server+" Store")
+	m.verb(t, "import", append(
+		flags, "--path", "shop/", "--new-name", "Store", "--follow",
+	)...).tells(t, exit.OK, "database cutover "+m.server+" Store")
 	m.old.Insert("Shop", 2)
 
 	statement := m.verb(t, "cutover", "store", "--wait=false").tells(t, exit.OK, windows.Name).stdout

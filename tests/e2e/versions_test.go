@@ -44,7 +44,11 @@ func (e *env) loadBuilds(t *testing.T, builds ...build) {
 	}
 	for _, b := range builds {
 		program = append(program, 0)
-		files := image.SimulatorFiles{SQLServr: filepath.Join(dir, "sqlservr"), SQLCmd: "/bin/busybox", BusyBox: "/bin/busybox"}
+		files := image.SimulatorFiles{
+			SQLServr: filepath.Join(dir, "sqlservr"),
+			SQLCmd:   "/bin/busybox",
+			BusyBox:  "/bin/busybox",
+		}
 		if err := os.WriteFile(files.SQLServr, program, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -72,7 +76,11 @@ type upgradeScene struct{ *scene }
 func (e *env) upgradeScene(t *testing.T, name string, from build) upgradeScene {
 	t.Helper()
 	// Never: no node may ask a registry for the tag that does not exist.
-	top := topology{group: name, flags: []string{"--replicas", "3", "--image", from.image, "--image-pull-policy", "Never"}, secondaries: 2}
+	top := topology{
+		group:       name,
+		flags:       []string{"--replicas", "3", "--image", from.image, "--image-pull-policy", "Never"},
+		secondaries: 2,
+	}
 	e.ensureGroup(t, top)
 	t.Cleanup(func() { e.removeAtEnd(t, "sqlag", name) })
 	return upgradeScene{e.scene(t, top, false, false)}
@@ -93,29 +101,35 @@ func (e *env) removeAtEnd(t *testing.T, kind, name string) {
 
 func (e *env) setImage(t *testing.T, kind, name, image string) {
 	t.Helper()
-	e.kubectl(t, "patch", kind, name, "-n", namespace, "--type", "merge", "-p", fmt.Sprintf(`{"spec":{"image":%q}}`, image)).must(t, 0)
+	e.kubectl(
+		t, "patch", kind, name, "-n", namespace, "--type", "merge", "-p", fmt.Sprintf(`{"spec":{"image":%q}}`, image),
+	).must(t, 0)
 }
 
 // await waits until a condition of the present spec says all of these things.
 func (s upgradeScene) await(t *testing.T, condition string, says ...string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	return s.e.waitGroup(t, s.group, condition+" "+strings.Join(says, ", "), 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		c := meta.FindStatusCondition(g.Status.Conditions, condition)
-		for _, text := range says {
-			if c == nil || c.ObservedGeneration != g.Generation || !strings.Contains(c.Reason+" "+c.Message, text) {
-				return false
+	return s.e.waitGroup(t, s.group, condition+" "+strings.Join(says, ", "), 4*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			c := meta.FindStatusCondition(g.Status.Conditions, condition)
+			for _, text := range says {
+				if c == nil || c.ObservedGeneration != g.Generation || !strings.Contains(c.Reason+" "+c.Message, text) {
+					return false
+				}
 			}
-		}
-		return true
-	})
+			return true
+		})
 }
 
 // runs waits until the rollout is complete with that build on every replica.
 func (s upgradeScene) runs(t *testing.T, b build) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "healthy with "+b.version, 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange) && replicasWith(g, b) == 3
-	})
+	s.e.waitGroup(t, s.group, "healthy with "+b.version, 4*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) &&
+				meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange) &&
+				replicasWith(g, b) == 3
+		})
 }
 
 func replicasWith(g *v1alpha1.SQLServerAvailabilityGroup, b build) (n int) {
@@ -145,7 +159,10 @@ func (s upgradeScene) step(t *testing.T, name string, longestGap time.Duration, 
 func (s upgradeScene) pod(t *testing.T, name string) *corev1.Pod {
 	t.Helper()
 	pod := &corev1.Pod{}
-	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, pod); apierrors.IsNotFound(err) {
+	if err := s.e.client.Get(t.Context(), client.ObjectKey{
+		Namespace: namespace,
+		Name:      name,
+	}, pod); apierrors.IsNotFound(err) {
 		return nil
 	} else if err != nil {
 		t.Fatal(err)
@@ -165,7 +182,9 @@ func (s upgradeScene) uids(t *testing.T) (all string) {
 
 func (s upgradeScene) shows(t *testing.T, texts ...string) {
 	t.Helper()
-	out := strings.Join(strings.Fields(s.e.plugin(t, 30*time.Second, "status", s.group, "-n", namespace, "-v").stdout), " ")
+	out := strings.Join(
+		strings.Fields(s.e.plugin(t, 30*time.Second, "status", s.group, "-n", namespace, "-v").stdout), " ",
+	)
 	for _, text := range texts {
 		if !strings.Contains(out, text) {
 			t.Errorf("status does not say %q", text)
@@ -205,11 +224,12 @@ func testBuilds(t *testing.T, e *env) {
 			t.Error("a pod was replaced")
 		}
 		e.kubectl(t, "delete", "pod", s.secondaries[0], "-n", namespace).must(t, 0)
-		e.waitGroup(t, s.group, "whole again, without the probe pod", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-			pod := s.pod(t, s.secondaries[0])
-			return pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].Ready &&
-				healthy(g) && replicasWith(g, sql2019) == 3 && s.pod(t, v1alpha1.ProbePodName(s.group)) == nil
-		})
+		e.waitGroup(t, s.group, "whole again, without the probe pod",
+			2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				pod := s.pod(t, s.secondaries[0])
+				return pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].Ready &&
+					healthy(g) && replicasWith(g, sql2019) == 3 && s.pod(t, v1alpha1.ProbePodName(s.group)) == nil
+			})
 	})
 	s.step(t, "a failing first replica", noSwitchover, func(t *testing.T) {
 		primary := s.pod(t, s.primary).UID
@@ -234,15 +254,21 @@ func testMajorVersions(t *testing.T, e *env) {
 	last := s.secondaries[1]
 	s.step(t, "the old image again before the switchover", noSwitchover, func(t *testing.T) {
 		e.setImage(t, "sqlag", s.group, sql2022.image)
-		e.waitGroup(t, s.group, "upgrading "+last, 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return replicasWith(g, sql2022) > 0 })
+		e.waitGroup(t, s.group, "upgrading "+last, 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return replicasWith(g, sql2022) > 0
+		})
 		e.setImage(t, "sqlag", s.group, sql2019.image)
 		for range s.secondaries {
-			g := e.waitGroup(t, s.group, "asking for reinit, or complete", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-				c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange)
-				return c.ObservedGeneration == g.Generation && (c.Reason == v1alpha1.ReasonRolloutComplete || advisedReinit(g) != "")
-			})
+			g := e.waitGroup(t, s.group, "asking for reinit, or complete",
+				3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+					c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange)
+					return c.ObservedGeneration == g.Generation &&
+						(c.Reason == v1alpha1.ReasonRolloutComplete || advisedReinit(g) != "")
+				})
 			if name := advisedReinit(g); name != "" {
-				e.plugin(t, 4*time.Minute, "reinit", s.group, name, "-n", namespace, "--yes", "--confirm", name).must(t, 0)
+				e.plugin(
+					t, 4*time.Minute, "reinit", s.group, name, "-n", namespace, "--yes", "--confirm", name,
+				).must(t, 0)
 			}
 		}
 		s.runs(t, sql2019)
@@ -251,11 +277,13 @@ func testMajorVersions(t *testing.T, e *env) {
 		e.setImage(t, "sqlag", s.group, sql2025.image)
 		s.await(t, v1alpha1.ConditionRollingChange, "1 of 3")
 		s.killController(t)
-		if g := s.await(t, v1alpha1.ConditionRollingChange, "kubectl mssql failover "+s.group); g.Status.Version != sql2019.version {
+		if g := s.await(t, v1alpha1.ConditionRollingChange,
+			"kubectl mssql failover "+s.group); g.Status.Version != sql2019.version {
 			t.Fatalf("the primary runs %s before a person has moved it", g.Status.Version)
 		}
 		s.shows(t, "not readable until the primary is upgraded")
-		if r := e.plugin(t, time.Minute, "failover", s.group, "-n", namespace, "--yes"); r.code == 0 || !strings.Contains(r.stderr, "cannot open the databases again") {
+		if r := e.plugin(t, time.Minute, "failover", s.group, "-n", namespace, "--yes"); r.code == 0 ||
+			!strings.Contains(r.stderr, "cannot open the databases again") {
 			t.Fatal("--yes alone was enough, or the plan does not say that there is no way back")
 		}
 		e.plugin(t, 3*time.Minute, "failover", s.group, "-n", namespace, "--yes", "--confirm", s.group).must(t, 0)
@@ -270,7 +298,9 @@ func testMajorVersions(t *testing.T, e *env) {
 		s.signal(t, s.primary, "STOP") // a killed one could be back, and be preferred, before the election
 		s.waitMoved(t)
 		s.runs(t, sql2022)
-		if out := e.kubectl(t, "get", "events", "-n", namespace, "--field-selector", "reason="+v1alpha1.EventUpgradedByFailover).stdout; !strings.Contains(out, s.group) {
+		if out := e.kubectl(
+			t, "get", "events", "-n", namespace, "--field-selector", "reason="+v1alpha1.EventUpgradedByFailover,
+		).stdout; !strings.Contains(out, s.group) {
 			t.Error("no event says that the failover has upgraded the databases")
 		}
 	})
@@ -279,7 +309,8 @@ func testMajorVersions(t *testing.T, e *env) {
 // advisedReinit returns the replica whose rebuild the rollout is waiting for, or "".
 func advisedReinit(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, c := range g.Status.Conditions {
-		if _, rest, found := strings.Cut(c.Message, "kubectl mssql reinit "+g.Name+" "); found && c.Type == v1alpha1.ConditionRollingChange {
+		if _, rest, found := strings.Cut(c.Message, "kubectl mssql reinit "+g.Name+" "); found &&
+			c.Type == v1alpha1.ConditionRollingChange {
 			return strings.Fields(rest)[0]
 		}
 	}
@@ -295,10 +326,13 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	await := func(b build, says string) {
 		t.Helper()
 		i := &v1alpha1.SQLServerInstance{}
-		if err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
-			err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, i)
-			return i.Status.Phase == v1alpha1.PhaseRunning && i.Status.Version == b.version && strings.Contains(fmt.Sprint(i.Status.Conditions), says), err
-		}); err != nil {
+		if err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true,
+			func(ctx context.Context) (bool, error) {
+				err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, i)
+				return i.Status.Phase == v1alpha1.PhaseRunning &&
+					i.Status.Version == b.version &&
+					strings.Contains(fmt.Sprint(i.Status.Conditions), says), err
+			}); err != nil {
 			t.Fatalf("want %s and %q: %v; status %+v", b.version, says, err, i.Status)
 		}
 	}
@@ -307,7 +341,9 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	await(sql2019, "kubectl mssql restart "+name)
 	e.kubectl(t, "delete", "pod", name+"-0", "-n", namespace).must(t, 0)
 	e.kubectl(t, "wait", "pod", name+"-0", "-n", namespace, "--for=create").must(t, 0)
-	if got := e.kubectl(t, "get", "pod", name+"-0", "-n", namespace, "-o", "jsonpath={.spec.containers[0].image}").stdout; got != sql2019.image {
+	if got := e.kubectl(
+		t, "get", "pod", name+"-0", "-n", namespace, "-o", "jsonpath={.spec.containers[0].image}",
+	).stdout; got != sql2019.image {
 		t.Fatalf("a deleted pod came back with %s", got)
 	}
 	await(sql2019, "kubectl mssql restart "+name)

@@ -23,7 +23,13 @@ const apart = "apart"
 func TestDayTwoVolumes(t *testing.T) {
 	e := dayTwo(t)
 	e.startStore(t)
-	top := topology{group: apart, flags: append([]string{"--replicas", "3", "--log-storage", "1Gi", "--tempdb-storage", "1Gi", "--backup-storage", "1Gi"}, backupFlags()...), secondaries: 2}
+	top := topology{
+		group: apart,
+		flags: append([]string{
+			"--replicas", "3", "--log-storage", "1Gi", "--tempdb-storage", "1Gi", "--backup-storage", "1Gi",
+		}, backupFlags()...),
+		secondaries: 2,
+	}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.waitGroup(t, apart, "backed up", 2*time.Minute, backedUp)
@@ -33,10 +39,17 @@ func TestDayTwoVolumes(t *testing.T) {
 	t.Run("files are on their volumes on every replica", func(t *testing.T) {
 		e.wantFiles(t, "orders", v1alpha1.VolumeData, v1alpha1.VolumeLog)
 		e.wantFiles(t, "tempdb", v1alpha1.VolumeTempDB, v1alpha1.VolumeTempDB)
-		if got := e.query(t, apart, "msdb", "SELECT physical_device_name FROM dbo.backupmediafamily WHERE physical_device_name LIKE N'%spool%'"); !allBelow(got, v1alpha1.VolumeBackup) {
+		if got := e.query(
+			t,
+			apart,
+			"msdb",
+			"SELECT physical_device_name FROM dbo.backupmediafamily WHERE physical_device_name LIKE N'%spool%'",
+		); !allBelow(got, v1alpha1.VolumeBackup) {
 			t.Errorf("backups went to %v", got)
 		}
-		if got := e.query(t, apart, "master", "SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS folder"); !slices.Equal(got, []string{v1alpha1.VolumeBackup.MountPath()}) {
+		if got := e.query(t, apart, "master",
+			"SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS folder"); !slices.Equal(got,
+			[]string{v1alpha1.VolumeBackup.MountPath()}) {
 			t.Errorf("BACKUP without a path goes to %v", got)
 		}
 	})
@@ -45,12 +58,15 @@ func TestDayTwoVolumes(t *testing.T) {
 		w.waitCount(t, 20, time.Minute)
 		t.Logf("longest gap of a switchover: %.1f s", w.check(t).LongestGap)
 		w.restoreBeside(t, "orders_then", first)
-		got := e.query(t, apart, "master", "SELECT physical_name FROM sys.master_files WHERE type = 1 AND database_id = DB_ID(N'orders_then')")
+		got := e.query(t, apart, "master",
+			"SELECT physical_name FROM sys.master_files WHERE type = 1 AND database_id = DB_ID(N'orders_then')")
 		if len(got) != 1 || !strings.HasPrefix(got[0], v1alpha1.VolumeLog.MountPath()+"/") {
 			t.Errorf("the restored log is at %v", got)
 		}
 	})
-	t.Run("tempdb and backup volumes go, and backups that wait are not lost", func(t *testing.T) { e.removeVolumes(t, w) })
+	t.Run("tempdb and backup volumes go, and backups that wait are not lost", func(t *testing.T) {
+		e.removeVolumes(t, w)
+	})
 	t.Run("they come back", func(t *testing.T) {
 		w.reset(t)
 		e.patchVolumes(t, `{"tempdb":{"size":"1Gi"},"backup":{"size":"1Gi"}}`)
@@ -86,7 +102,8 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 	e.kubectl(t, "-n", namespace, "delete", "pvc", v1alpha1.VolumeTempDB.ClaimName(name+"-0")).must(t, 0)
 	e.instanceWith(t, name, "--wait=false")
 	eventually(t, "refused without its log volume", 3*time.Second, 2*time.Minute, func() bool {
-		return strings.Contains(e.plugin(t, time.Minute, "status", name, "-n", namespace).stdout, "apply it again with spec.storage.volumes.log")
+		return strings.Contains(e.plugin(t, time.Minute, "status", name, "-n", namespace).stdout,
+			"apply it again with spec.storage.volumes.log")
 	})
 
 	remove()
@@ -102,19 +119,26 @@ func TestDayTwoVolumesFullLog(t *testing.T) {
 	e := dayTwo(t, needsVolumeDriver, needsServerFaults)
 	const name = "full"
 	class := &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: "small-logs"}, Provisioner: csi.DriverName, AllowVolumeExpansion: new(true),
-		VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer), Parameters: map[string]string{csi.ParameterEnforced: "true"},
+		ObjectMeta:           metav1.ObjectMeta{Name: "small-logs"},
+		Provisioner:          csi.DriverName,
+		AllowVolumeExpansion: new(true),
+		VolumeBindingMode:    new(storagev1.VolumeBindingWaitForFirstConsumer),
+		Parameters:           map[string]string{csi.ParameterEnforced: "true"},
 	}
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), class)); err != nil {
 		t.Fatal(err)
 	}
-	defer e.dropWithVolumes(t, e.instanceWith(t, name, "--memory", "4Gi", "--log-storage", "1Gi", "--log-storage-class", class.Name))
+	defer e.dropWithVolumes(t,
+		e.instanceWith(t, name, "--memory", "4Gi", "--log-storage", "1Gi", "--log-storage-class", class.Name))
 	e.query(t, name, "master", "CREATE DATABASE orders")
 	e.query(t, name, "orders", "CREATE TABLE dbo.t (n int)")
 	insert := func() result {
 		return e.plugin(t, time.Minute, "sql", name, "-n", namespace, "-d", "orders", "-Q", "INSERT dbo.t VALUES (1)")
 	}
-	e.query(t, name, "master", fmt.Sprintf("EXEC mssqlsim.fault @kind = 'fill', @folder = 'log', @step = '%d', @every = '200ms', @upto = '%d'", 32<<20, 1100<<20))
+	e.query(t, name, "master", fmt.Sprintf(
+		"EXEC mssqlsim.fault @kind = 'fill', @folder = 'log', @step = '%d', @every = '200ms', @upto = '%d'",
+		32<<20, 1100<<20,
+	))
 	eventually(t, "full", 2*time.Second, time.Minute, func() bool { return strings.Contains(insert().stderr, "9002") })
 	e.plugin(t, 4*time.Minute, "resize", name, "-n", namespace, "--log-storage", "2Gi", "--yes").must(t, 0)
 	eventually(t, "writable again", time.Second, time.Minute, func() bool { return insert().code == 0 })
@@ -123,20 +147,27 @@ func TestDayTwoVolumesFullLog(t *testing.T) {
 // instanceWith creates an instance with a data volume of 1Gi and further flags.
 func (e *env) instanceWith(t *testing.T, name string, flags ...string) *v1alpha1.SQLServerInstance {
 	t.Helper()
-	e.plugin(t, 4*time.Minute, append([]string{"create", "instance", name, "-n", namespace, "--accept-eula", "--image", e.image,
-		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "3m"}, flags...)...).must(t, 0)
+	e.plugin(t, 4*time.Minute,
+		append([]string{
+			"create", "instance", name, "-n", namespace, "--accept-eula", "--image", e.image,
+			"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "3m",
+		},
+			flags...)...).must(t, 0)
 	return &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 }
 
 func allBelow(paths []string, kind v1alpha1.VolumeKind) bool {
-	return len(paths) > 0 && !slices.ContainsFunc(paths, func(p string) bool { return !strings.HasPrefix(p, kind.MountPath()+"/") })
+	return len(paths) > 0 &&
+		!slices.ContainsFunc(paths, func(p string) bool { return !strings.HasPrefix(p, kind.MountPath()+"/") })
 }
 
 // wantFiles checks on every replica on which volumes a database has its data files and its log files.
 func (e *env) wantFiles(t *testing.T, database string, data, logs v1alpha1.VolumeKind) {
 	t.Helper()
 	for _, replica := range e.group(t, apart).ReplicaNames() {
-		got := e.query(t, apart, "master", fmt.Sprintf("SELECT physical_name FROM sys.master_files WHERE database_id = DB_ID(N'%s') ORDER BY type", database), "--replica", replica)
+		got := e.query(t, apart, "master",
+			fmt.Sprintf("SELECT physical_name FROM sys.master_files WHERE database_id = DB_ID(N'%s') ORDER BY type",
+				database), "--replica", replica)
 		// A real server can have several data files for tempdb.
 		if last := len(got) - 1; last < 1 || !allBelow(got[:last], data) || !allBelow(got[last:], logs) {
 			t.Errorf("%s has %s in %v", replica, database, got)
@@ -146,7 +177,8 @@ func (e *env) wantFiles(t *testing.T, database string, data, logs v1alpha1.Volum
 
 func (e *env) patchVolumes(t *testing.T, volumes string) {
 	t.Helper()
-	e.kubectl(t, "-n", namespace, "patch", "sqlag", apart, "--type=merge", "-p", `{"spec":{"storage":{"volumes":`+volumes+`}}}`).must(t, 0)
+	e.kubectl(t, "-n", namespace, "patch", "sqlag", apart, "--type=merge", "-p",
+		`{"spec":{"storage":{"volumes":`+volumes+`}}}`).must(t, 0)
 }
 
 // mounts reports whether a replica has a pod, and whether that uses its PVC of a kind.
@@ -189,7 +221,9 @@ func (e *env) removeVolumes(t *testing.T, w *writer) {
 		err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: kind.ClaimName(primary)}, &claim)
 		return err == nil && claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 	}
-	eventually(t, "done with the tempdb volume", time.Second, time.Minute, func() bool { return released(v1alpha1.VolumeTempDB) })
+	eventually(t, "done with the tempdb volume", time.Second, time.Minute, func() bool {
+		return released(v1alpha1.VolumeTempDB)
+	})
 	e.waitGroup(t, apart, "rolling", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return slices.ContainsFunc(g.ReplicaNames(), func(replica string) bool {
 			exists, mounts := e.mounts(t, replica, v1alpha1.VolumeBackup)
@@ -202,7 +236,8 @@ func (e *env) removeVolumes(t *testing.T, w *writer) {
 	e.setStoreKey(t, func(key string) string { return key })
 	g := e.waitMounted(t, false)
 	e.wantFiles(t, "tempdb", v1alpha1.VolumeData, v1alpha1.VolumeData)
-	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionStorageResizing); !strings.Contains(c.Message, v1alpha1.VolumeBackup.ClaimName(primary)) {
+	if c := meta.FindStatusCondition(g.Status.Conditions,
+		v1alpha1.ConditionStorageResizing); !strings.Contains(c.Message, v1alpha1.VolumeBackup.ClaimName(primary)) {
 		t.Errorf("the retained PVCs are not named: %s", c.Message)
 	}
 	t.Logf("longest gap: %.1f s", w.check(t).LongestGap)

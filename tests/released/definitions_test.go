@@ -42,7 +42,9 @@ func definitions(t *testing.T) map[string]definition {
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(d.schema, v1); err != nil {
 			t.Fatal(err)
 		}
-		if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(v1, props, nil); err != nil {
+		if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(
+			v1, props, nil,
+		); err != nil {
 			t.Fatal(err)
 		}
 		if d.shape, err = schema.NewStructural(props); err != nil {
@@ -87,8 +89,8 @@ func fill(v any, schema map[string]any) {
 	}
 }
 
-// The operator can meet the definitions of a release, and these can return. They drop a new field, but refuse the whole status for a
-// value above an old limit.
+// The operator can meet the definitions of a release, and these can return. They drop a new field, but refuse the whole
+// status for a value above an old limit.
 func TestStatus_StaysWithinTheLimitsOfReleases(t *testing.T) {
 	t.Parallel()
 	all := definitions(t)
@@ -115,7 +117,12 @@ func TestStatus_StaysWithinTheLimitsOfReleases(t *testing.T) {
 		for _, u := range parse(t, r.Read("surface/install.yaml")) {
 			if kind, _, _ := unstructured.NestedString(u.Object, "spec", "names", "kind"); kind != "" {
 				version := object(list(object(u.Object["spec"])["versions"])[0])
-				walk(t, kind+".status", status(object(object(version["schema"])["openAPIV3Schema"])), status(all[kind].schema))
+				walk(
+					t,
+					kind+".status",
+					status(object(object(version["schema"])["openAPIV3Schema"])),
+					status(all[kind].schema),
+				)
 			}
 		}
 	})
@@ -128,7 +135,9 @@ func TestStored_FitsTheDefinitions(t *testing.T) {
 	Check(t, "definitions", func(t *testing.T, r *Release) {
 		for _, u := range everyResource(t, r) {
 			d := all[u.GetKind()]
-			cut := pruning.PruneWithOptions(u.DeepCopy().Object, d.shape, true, schema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true})
+			cut := pruning.PruneWithOptions(u.DeepCopy().Object, d.shape, true, schema.UnknownFieldPathOptions{
+				TrackUnknownFieldPaths: true,
+			})
 			for _, field := range cut {
 				r.Broken(u.GetKind()+" "+field, "an API server drops this field of stored resources")
 			}

@@ -23,7 +23,8 @@ func addKeys(f Facts, at string, t reflect.Type, above []reflect.Type) {
 		f[at] = "anything"
 		return
 	}
-	if p := reflect.PointerTo(t); p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
+	if p := reflect.PointerTo(t); p.Implements(reflect.TypeFor[json.Marshaler]()) ||
+		p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
 		f[at] = "own text" // such as a time
 		return
 	}

@@ -32,7 +32,8 @@ func TestNoRestart(t *testing.T) {
 		for _, u := range children {
 			if u.GetKind() == "Secret" {
 				secrets[u.GetName()] = &corev1.Secret{}
-				if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, secrets[u.GetName()]); err != nil {
+				if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object,
+					secrets[u.GetName()]); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -53,8 +54,11 @@ func TestNoRestart(t *testing.T) {
 				t.Errorf("setting spec.backup restarts pod %s", pod.GetName())
 			}
 			if then := pod.GetAnnotations()[v1alpha1.Group+"/pod-digest"]; now != then {
-				r.Broken("pod "+pod.GetName(), fmt.Sprintf("its digest was %s and is %s, so an upgrade of the operator restarts every server like it. "+
-					"Look for a changed JSON name, a new field without omitempty or a new default in the spec, in the inputs of pkg/controller/desired/pod.go or in the restartSettings of pkg/controller/scope/managerconfig.go", then, now))
+				r.Broken("pod "+pod.GetName(), fmt.Sprintf("its digest was %s and is %s, "+
+					"so an upgrade of the operator restarts every server like it. "+
+					"Look for a changed JSON name, a new field without omitempty or a new default in the spec, "+
+					"in the inputs of pkg/controller/desired/pod.go or in the restartSettings of "+
+					"pkg/controller/scope/managerconfig.go", then, now))
 			}
 		}
 		if pods == 0 {
@@ -66,7 +70,9 @@ func TestNoRestart(t *testing.T) {
 // digestWithBackups sets spec.backup in the resource, and returns the digest that a pod must then have.
 func digestWithBackups(t *testing.T, resource client.Object, pod string, secrets map[string]*corev1.Secret) string {
 	t.Helper()
-	if err := json.Unmarshal([]byte(`{"spec":{"backup":{"retentionDays":7,"store":{"s3":{"bucket":"sql"}}}}}`), resource); err != nil {
+	if err := json.Unmarshal(
+		[]byte(`{"spec":{"backup":{"retentionDays":7,"store":{"s3":{"bucket":"sql"}}}}}`), resource,
+	); err != nil {
 		t.Fatal(err)
 	}
 	return podDigest(t, resource, pod, secrets)

@@ -27,7 +27,9 @@ func parse(t *testing.T, text []byte) []*unstructured.Unstructured {
 }
 
 // fluid labels change with the version or while the group runs.
-var fluid = []string{"app.kubernetes.io/version", "helm.sh/chart", v1alpha1.LabelRole, v1alpha1.LabelReadable, v1alpha1.LabelServesReads}
+var fluid = []string{
+	"app.kubernetes.io/version", "helm.sh/chart", v1alpha1.LabelRole, v1alpha1.LabelReadable, v1alpha1.LabelServesReads,
+}
 
 // names are what others refer to in an object: its name and labels, selectors, ports,
 // containers and volumes, the keys of its data, its alerts, and the rights it gives.
@@ -139,7 +141,12 @@ func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstru
 		objects = append(objects, service)
 	}
 	for _, replica := range s.Replicas {
-		objects = append(objects, s.Pod(replica, desired.PodOptions{ConfigKey: "instance.json"}), s.DataClaim(replica), s.ReplicaTLSSecret(replica, desired.ReplicaTLS{}))
+		objects = append(
+			objects,
+			s.Pod(replica, desired.PodOptions{ConfigKey: "instance.json"}),
+			s.DataClaim(replica),
+			s.ReplicaTLSSecret(replica, desired.ReplicaTLS{}),
+		)
 		for _, v := range s.Volumes(replica) {
 			objects = append(objects, s.Claim(replica, v))
 		}

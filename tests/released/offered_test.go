@@ -41,13 +41,17 @@ import (
 // program is the whole command line, with the defaults that it has in an empty environment.
 func program(t *testing.T) Facts {
 	t.Helper()
-	for _, name := range []string{"HOME", "KUBECACHEDIR", "KUBECONFIG", "OPERATOR_IMAGE", "OPERATOR_IMAGE_PULL_POLICY", "POD_NAMESPACE", "PATH"} {
+	for _, name := range []string{
+		"HOME", "KUBECACHEDIR", "KUBECONFIG", "OPERATOR_IMAGE", "OPERATOR_IMAGE_PULL_POLICY", "POD_NAMESPACE", "PATH",
+	} {
 		t.Setenv(name, "")
 	}
 	t.Setenv("HOME", "/home/user")
 	streams, _, _, _ := iostreams.Test()
 	root := cli.NewRoot("kubectl-mssql", streams)
-	root.AddCommand(instance.NewCommand(genericiooptions.IOStreams{}), controller.NewCommand(genericiooptions.IOStreams{}, nil))
+	root.AddCommand(
+		instance.NewCommand(genericiooptions.IOStreams{}), controller.NewCommand(genericiooptions.IOStreams{}, nil),
+	)
 	f := verbs(root)
 	for k, v := range f { // a default may be of the program's own version
 		f[k] = strings.ReplaceAll(v, ":"+version.Get().Version, ":VERSION")
@@ -59,10 +63,18 @@ func program(t *testing.T) Facts {
 func documents() Facts {
 	f := Facts{}
 	for name, d := range map[string]any{
-		"AvailabilityGroupStatus": status.Document{}, "InstanceStatus": status.InstanceDocument{}, "StatusList": status.ListDocument{},
-		"AvailabilityGroupHistory": rolechanges.Document{}, "Events": events.Document{}, "Explanation": explain.Document{},
-		"FenceList": fence.List{}, "OperationResult": change.Result{}, "Version": check.Versions{}, "CheckReport": check.Report{},
-		"DatabaseList.items[]": database.Item{}, "LoginList.items[]": login.Item{},
+		"AvailabilityGroupStatus":  status.Document{},
+		"InstanceStatus":           status.InstanceDocument{},
+		"StatusList":               status.ListDocument{},
+		"AvailabilityGroupHistory": rolechanges.Document{},
+		"Events":                   events.Document{},
+		"Explanation":              explain.Document{},
+		"FenceList":                fence.List{},
+		"OperationResult":          change.Result{},
+		"Version":                  check.Versions{},
+		"CheckReport":              check.Report{},
+		"DatabaseList.items[]":     database.Item{},
+		"LoginList.items[]":        login.Item{},
 	} {
 		maps.Copy(f, Keys(name, d))
 	}
@@ -74,18 +86,26 @@ func documents() Facts {
 func managers() Facts {
 	f := Facts{}
 	for name, d := range map[string]any{
-		"GET /v1/status": ag.Manager{}, "POST /v1/seal": managerapi.SealRequest{}, "answer of /v1/seal": managerapi.SealAnswer{},
-		"POST /v1/failsafe": managerapi.FailsafeRequest{}, "answer of /v1/failsafe": managerapi.FailsafeAnswer{},
+		"GET /v1/status":     ag.Manager{},
+		"POST /v1/seal":      managerapi.SealRequest{},
+		"answer of /v1/seal": managerapi.SealAnswer{},
+		"POST /v1/failsafe":  managerapi.FailsafeRequest{}, "answer of /v1/failsafe": managerapi.FailsafeAnswer{},
 		"POST /v1/seen": managerapi.Seen{}, "GET /status": managerapi.Report{}, "instance.json": config.Config{},
 		"POST /v1/task": ag.Task{}, "answer of /v1/task": ag.TaskAnswer{}, "GET /v1/databases": ag.DatabaseRecord{},
 		"POST /v1/database": managerapi.DatabaseRequest{}, "answer of /v1/database": ag.PeerDatabase{},
-		"GET /v1/objects": objectsync.List{}, "GET /v1/backup-facts": managerapi.BackupFacts{}, "GET /backups": backup.Listing{},
-		"GET /restore-plan": backup.RestorePlan{}, backup.CredentialsFile: backup.Credentials{},
-		"request of an upload": upload.Request{}, "start of an upload": upload.Start{}, "reply to an upload": upload.Reply{},
+		"GET /v1/objects":      objectsync.List{},
+		"GET /v1/backup-facts": managerapi.BackupFacts{},
+		"GET /backups":         backup.Listing{},
+		"GET /restore-plan":    backup.RestorePlan{}, backup.CredentialsFile: backup.Credentials{},
+		"request of an upload": upload.Request{},
+		"start of an upload":   upload.Start{},
+		"reply to an upload":   upload.Reply{},
 	} {
 		maps.Copy(f, Keys(name, d))
 	}
-	f["paths"] = strings.Join([]string{managerapi.PathStatus, managerapi.PathSeal, managerapi.PathFailsafe, managerapi.PathSeen}, " ")
+	f["paths"] = strings.Join([]string{
+		managerapi.PathStatus, managerapi.PathSeal, managerapi.PathFailsafe, managerapi.PathSeen,
+	}, " ")
 	for _, path := range []string{
 		managerapi.PathTask, managerapi.PathDatabases, managerapi.PathDatabase, managerapi.PathObjects,
 		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups, managerapi.PathDirectory,
@@ -93,7 +113,11 @@ func managers() Facts {
 		f["path "+path] = "yes"
 	}
 	restorePlan := managerapi.PlanQuery{
-		Archive: "ARCHIVE", Database: "DATABASE", Name: "NAME", At: time.Unix(0, 0), Backup: "BACKUP",
+		Archive:  "ARCHIVE",
+		Database: "DATABASE",
+		Name:     "NAME",
+		At:       time.Unix(0, 0),
+		Backup:   "BACKUP",
 	}
 	for path, query := range map[string]url.Values{
 		managerapi.PathRestorePlan: restorePlan.Values(),
@@ -111,16 +135,25 @@ func exitCodes() Facts {
 	f := Facts{}
 	for name, c := range map[string]exit.Code{
 		"done": exit.OK, "unexpected error": exit.Unexpected, "wrong usage": exit.Usage, "not found": exit.NotFound,
-		"refused": exit.Refused, "not confirmed": exit.NotConfirmed, "conflict": exit.Conflict, "forbidden": exit.Forbidden,
-		"degraded": exit.Degraded, "writes are down": exit.WritesDown, "warnings only": exit.Warnings,
+		"refused":       exit.Refused,
+		"not confirmed": exit.NotConfirmed,
+		"conflict":      exit.Conflict,
+		"forbidden":     exit.Forbidden,
+		"degraded":      exit.Degraded, "writes are down": exit.WritesDown, "warnings only": exit.Warnings,
 		"plugin and operator do not fit": exit.Incompatible, "time-out": exit.Timeout, "interrupted": exit.Interrupted,
 	} {
 		f["plugin: "+name] = strconv.Itoa(int(c))
 	}
 	for name, c := range map[string]int{
-		"stopped cleanly": instanceexit.Clean, "configuration": instanceexit.Config, "volume": instanceexit.Volume,
-		"volume is locked": instanceexit.Locked, "write lease ended": instanceexit.LeaseKill, "primary beyond saving": instanceexit.HealthKill,
-		"did not stop in time": instanceexit.StopKill, "did not start": instanceexit.Start, "volume is of a newer version": instanceexit.Downgrade,
+		"stopped cleanly":              instanceexit.Clean,
+		"configuration":                instanceexit.Config,
+		"volume":                       instanceexit.Volume,
+		"volume is locked":             instanceexit.Locked,
+		"write lease ended":            instanceexit.LeaseKill,
+		"primary beyond saving":        instanceexit.HealthKill,
+		"did not stop in time":         instanceexit.StopKill,
+		"did not start":                instanceexit.Start,
+		"volume is of a newer version": instanceexit.Downgrade,
 	} {
 		f["container: "+name] = strconv.Itoa(c)
 	}

@@ -27,10 +27,54 @@ var frozen embed.FS
 
 // Areas are the kinds of promises; a line of corrected.txt begins with one of them.
 var Areas = []string{
-	"api", "api server", "chart", "children", "commands", "databases", "definitions", "digest", "documents", "exit codes", "imports", "init scripts", "installation",
-	"managers", "login.json", "login secrets", "memory.json", "metrics", "objects.json", "reasons", "resources", "restores", "scripts", "second install", "server metrics", "settings", "stored", "volume claims",
-	"archive records", "backup list", "database import", "log volume", "problems", "login passwords", "password marks", "max-server-memory", "recovery", "restore", "settings.json", "spool", "uploads",
-	"conditions", "declared databases", "probes", "restart", "restart requests", "import of newer files", "running work",
+	"api",
+	"api server",
+	"chart",
+	"children",
+	"commands",
+	"databases",
+	"definitions",
+	"digest",
+	"documents",
+	"exit codes",
+	"imports",
+	"init scripts",
+	"installation",
+	"managers",
+	"login.json",
+	"login secrets",
+	"memory.json",
+	"metrics",
+	"objects.json",
+	"reasons",
+	"resources",
+	"restores",
+	"scripts",
+	"second install",
+	"server metrics",
+	"settings",
+	"stored",
+	"volume claims",
+	"archive records",
+	"backup list",
+	"database import",
+	"log volume",
+	"problems",
+	"login passwords",
+	"password marks",
+	"max-server-memory",
+	"recovery",
+	"restore",
+	"settings.json",
+	"spool",
+	"uploads",
+	"conditions",
+	"declared databases",
+	"probes",
+	"restart",
+	"restart requests",
+	"import of newer files",
+	"running work",
 	"cutover requests", "scale-down",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
@@ -111,7 +155,10 @@ func corrections(text string) ([]correction, error) {
 		what, why, _ := strings.Cut(line, " # ")
 		area, thing, _ := strings.Cut(strings.TrimSpace(what), ": ")
 		if !slices.Contains(Areas, area) || thing == "" || strings.TrimSpace(why) == "" {
-			return nil, fmt.Errorf("tests/released/corrected.txt:%d: expected \"AREA: THING # WHY\" with one of the areas %s, got %q", i+1, strings.Join(Areas, ", "), line)
+			return nil, fmt.Errorf(
+				"tests/released/corrected.txt:%d: expected \"AREA: THING # WHY\" with one of the areas %s, got %q",
+				i+1, strings.Join(Areas, ", "), line,
+			)
 		}
 		out = append(out, correction{area: area, thing: thing})
 	}
@@ -129,7 +176,8 @@ func (r *Release) Broken(thing, how string) {
 		return
 	}
 	r.told[thing] = true
-	r.t.Errorf("release %s promised %s: %s: %s.\n\tBring it back: users, scripts and older operators rely on it. If the released result was wrong, add this line to tests/released/corrected.txt:\n\t%s: %s # WHY",
+	r.t.Errorf("release %s promised %s: %s: %s.\n\tBring it back: users, scripts and older operators rely on it. "+
+		"If the released result was wrong, add this line to tests/released/corrected.txt:\n\t%s: %s # WHY",
 		r.Version, r.area, thing, how, r.area, thing)
 }
 

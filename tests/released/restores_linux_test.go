@@ -26,7 +26,11 @@ func TestRestores_ChooseAsReleased(t *testing.T) {
 	rig.Restored(restores.Task("orders", time.Time{}, "copy", ag.RestoreBeside))
 	var err error
 	for _, life := range []string{"first", "second"} {
-		rig.Archive, err = archive.Create(t.Context(), s, archive.Info{ID: "demo-" + life, Name: "demo", Created: time.Now()})
+		rig.Archive, err = archive.Create(t.Context(), s, archive.Info{
+			ID:      "demo-" + life,
+			Name:    "demo",
+			Created: time.Now(),
+		})
 		rig.Must(err)
 		rig.Create(life)
 		rig.BackUp(life, chain.Full)

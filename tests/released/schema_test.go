@@ -15,10 +15,14 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 		r.Broken(at, "it is gone")
 		return
 	}
-	for _, word := range []string{"type", "default", "format", "pattern", "x-kubernetes-list-type", "x-kubernetes-list-map-keys", "x-kubernetes-int-or-string"} {
+	for _, word := range []string{
+		"type", "default", "format", "pattern", "x-kubernetes-list-type", "x-kubernetes-list-map-keys",
+		"x-kubernetes-int-or-string",
+	} {
 		a := then[word]
 		b := now[word]
-		loosened := (b == nil && (word == "pattern" || word == "format")) || (word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|"))
+		loosened := (b == nil && (word == "pattern" || word == "format")) ||
+			(word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|"))
 		if !reflect.DeepEqual(a, b) && !loosened {
 			r.Broken(at+" "+word, fmt.Sprintf("it was %s and is %s", short(a), short(b)))
 		}
@@ -69,7 +73,8 @@ func keepLimit(r *Release, at, word string, then, now any, wider func(a, b float
 	b, limited := number(now)
 	a, was := number(then)
 	if limited && (!was || !wider(a, b)) {
-		r.Broken(at+" "+word, fmt.Sprintf("it was %s and is %s: values that were accepted are refused", short(then), short(now)))
+		r.Broken(at+" "+word,
+			fmt.Sprintf("it was %s and is %s: values that were accepted are refused", short(then), short(now)))
 	}
 }
 
@@ -85,7 +90,8 @@ func keepRules(r *Release, at string, then, now map[string]any) {
 	}
 	old := rules(then)
 	for _, rule := range rules(now) {
-		// A rule that forbids the removal of a new field begins with oldSelf. It holds for every object without that field, too.
+		// A rule that forbids the removal of a new field begins with oldSelf. It holds for every object
+		// without that field, too.
 		guard := strings.Replace(rule, "!has(oldSelf.", "!has(self.", 1)
 		field, rest, ok := strings.Cut(strings.TrimPrefix(guard, "!has(self."), ")")
 		parent, known := object(then["properties"])[field]
@@ -97,7 +103,8 @@ func keepRules(r *Release, at string, then, now map[string]any) {
 		// An old rule with a further alternative accepts all that it did.
 		kept := slices.ContainsFunc(old, func(o string) bool { return rule == o || strings.HasPrefix(rule, o+" || ") })
 		if !kept && (!ok || !strings.HasPrefix(guard, "!has(self.") || known) {
-			r.Broken(at+" rule "+rule, "it is new and may refuse what was accepted; a rule about a new field NAME begins with !has(self.NAME)")
+			r.Broken(at+" rule "+rule,
+				"it is new and may refuse what was accepted; a rule about a new field NAME begins with !has(self.NAME)")
 		}
 	}
 }

@@ -23,7 +23,10 @@ func TestSecondInstall(t *testing.T) {
 		for _, u := range parse(t, r.Read("surface/install.yaml")) {
 			if u.GetName() == manifests.SettingsName {
 				defaults = settings(t, u)
-				u.Object["data"] = map[string]any{"version": r.Version, "settings.yaml": string(r.Read("objects/settings.yaml"))}
+				u.Object["data"] = map[string]any{
+					"version":       r.Version,
+					"settings.yaml": string(r.Read("objects/settings.yaml")),
+				}
 			}
 			api.Add(t, u)
 		}
@@ -35,7 +38,8 @@ func TestSecondInstall(t *testing.T) {
 		if err := cmd.ExecuteContext(t.Context()); err != nil {
 			t.Fatalf("%v\n%s", err, errOut)
 		}
-		for name, value := range settings(t, api.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)) {
+		for name, value := range settings(t,
+			api.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)) {
 			if !reflect.DeepEqual(value, defaults[name]) {
 				r.Broken("resets "+name, fmt.Sprintf("it is %v", value))
 			}

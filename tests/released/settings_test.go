@@ -27,7 +27,9 @@ func TestSettings(t *testing.T) {
 	Check(t, "settings", func(t *testing.T, r *Release) {
 		var then map[string]any
 		api := clitest.Start(t)
-		for _, u := range append(parse(t, r.Read("surface/install.yaml")), parse(t, r.Read("objects/operator.yaml"))...) {
+		for _, u := range append(
+			parse(t, r.Read("surface/install.yaml")), parse(t, r.Read("objects/operator.yaml"))...,
+		) {
 			if u.GetName() == manifests.SettingsName {
 				then = settings(t, u)
 			}
@@ -46,7 +48,9 @@ func TestSettings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		i := slices.IndexFunc(fresh, func(u *unstructured.Unstructured) bool { return u.GetName() == manifests.SettingsName })
+		i := slices.IndexFunc(fresh, func(u *unstructured.Unstructured) bool {
+			return u.GetName() == manifests.SettingsName
+		})
 		if i < 0 {
 			t.Fatal("install keeps no settings")
 		}
@@ -60,7 +64,9 @@ func TestSettings(t *testing.T) {
 func keepOptions(t *testing.T, r *Release) {
 	t.Helper()
 	text := r.Read("objects/settings.yaml")
-	stored, err := manifests.ReadSettings(&corev1.ConfigMap{Data: map[string]string{"version": r.Version, "requestAPI": "1", "settings.yaml": string(text)}})
+	stored, err := manifests.ReadSettings(&corev1.ConfigMap{
+		Data: map[string]string{"version": r.Version, "requestAPI": "1", "settings.yaml": string(text)},
+	})
 	if err != nil {
 		r.Broken("settings", "they cannot be read: "+err.Error())
 		return
@@ -69,7 +75,9 @@ func keepOptions(t *testing.T, r *Release) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetName() == manifests.SettingsName })
+	i := slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool {
+		return u.GetName() == manifests.SettingsName
+	})
 	var then map[string]any
 	if err := yaml.Unmarshal(text, &then); err != nil || i < 0 {
 		t.Fatal(err)

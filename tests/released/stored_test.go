@@ -50,7 +50,9 @@ func TestStored(t *testing.T) {
 			keepResource(t, r, u)
 		}
 		for _, line := range r.Lines("objects/statuses.txt") {
-			u := &unstructured.Unstructured{Object: map[string]any{"kind": "SQLServerAvailabilityGroup", "metadata": map[string]any{"name": "sim"}}}
+			u := &unstructured.Unstructured{
+				Object: map[string]any{"kind": "SQLServerAvailabilityGroup", "metadata": map[string]any{"name": "sim"}},
+			}
 			u.Object["status"] = decoded(t, []byte(line))
 			keepResource(t, r, u)
 		}
@@ -66,7 +68,9 @@ func TestStored(t *testing.T) {
 		}
 		if r.Since("0.3.0") {
 			for _, text := range r.Lines("objects/lost-volumes.txt") {
-				r.KeepRead("annotation lost", []byte(text), v1alpha1.ParseLostVolume(map[string]string{"kubectl-mssql.io/lost": text}), nil)
+				r.KeepRead("annotation lost", []byte(text), v1alpha1.ParseLostVolume(map[string]string{
+					"kubectl-mssql.io/lost": text,
+				}), nil)
 			}
 		}
 		if _, err := scenario.Parse(r.Read("objects/scenario.txt")); err != nil {
@@ -93,7 +97,8 @@ func encoded(t *testing.T, v any) any {
 	return decoded(t, text)
 }
 
-// keepRecords: lines of holderIdentity, leaseTransitions, record and, if there are any, notes and lag, as a Lease holds them.
+// keepRecords: lines of holderIdentity, leaseTransitions, record and, if there are any, notes and lag, as
+// a Lease holds them.
 func keepRecords(t *testing.T, r *Release) {
 	for _, line := range r.Lines("objects/records.txt") {
 		f := strings.Split(line, "\t")
@@ -102,7 +107,12 @@ func keepRecords(t *testing.T, r *Release) {
 			t.Fatalf("%v in %s", err, line)
 		}
 		n := int32(epoch)
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "demo-primary", Annotations: map[string]string{v1alpha1.Group + "/authority": f[2]}}}
+		lease := &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{
+				Name:        "demo-primary",
+				Annotations: map[string]string{v1alpha1.Group + "/authority": f[2]},
+			},
+		}
 		lease.Spec.HolderIdentity = &f[0]
 		lease.Spec.LeaseTransitions = &n
 		const notes = v1alpha1.Group + "/notes"
@@ -123,12 +133,15 @@ func keepRecords(t *testing.T, r *Release) {
 			t.Fatal(err)
 		}
 		r.KeepMembers("Lease", encoded(t, lease.Spec), encoded(t, again.Spec))
-		r.KeepMembers("Lease record", decoded(t, []byte(f[2])), decoded(t, []byte(again.Annotations[v1alpha1.Group+"/authority"])))
+		r.KeepMembers("Lease record", decoded(t, []byte(f[2])),
+			decoded(t, []byte(again.Annotations[v1alpha1.Group+"/authority"])))
 		if len(f) > 4 {
 			r.KeepRead("Lease lag", []byte(f[4]), record.Lag, nil)
 		}
 		if len(f) > 3 && f[3] != "" {
-			r.KeepMembers("Lease notes", decoded(t, []byte(f[3])), decoded(t, []byte(cmp.Or(again.Annotations[notes], "{}"))))
+			r.KeepMembers(
+				"Lease notes", decoded(t, []byte(f[3])), decoded(t, []byte(cmp.Or(again.Annotations[notes], "{}"))),
+			)
 		}
 	}
 }

@@ -98,7 +98,12 @@ func keepDefinitions(t *testing.T, r *Release) {
 				continue
 			}
 			r.KeepFacts(columns(name, old), columns(name, next))
-			keepSchema(r, name, object(object(old["schema"])["openAPIV3Schema"]), object(object(next["schema"])["openAPIV3Schema"]))
+			keepSchema(
+				r,
+				name,
+				object(object(old["schema"])["openAPIV3Schema"]),
+				object(object(next["schema"])["openAPIV3Schema"]),
+			)
 		}
 	}
 	if seen == 0 {
@@ -109,7 +114,9 @@ func keepDefinitions(t *testing.T, r *Release) {
 func columns(name string, version map[string]any) Facts {
 	f := Facts{}
 	for _, c := range list(version["additionalPrinterColumns"]) {
-		f[fmt.Sprintf("%s column %v", name, object(c)["name"])] = fmt.Sprintf("%v of type %v", object(c)["jsonPath"], object(c)["type"])
+		f[fmt.Sprintf("%s column %v", name, object(c)["name"])] = fmt.Sprintf(
+			"%v of type %v", object(c)["jsonPath"], object(c)["type"],
+		)
 	}
 	for sub := range object(version["subresources"]) {
 		f[name+" subresource "+sub] = "yes"

@@ -74,7 +74,8 @@ func TestAWaitingFailoverEndsWithItsAuthority(t *testing.T) {
 	p := oneLarge(
 		fault{what: "move", who: "node:1"},
 		fault{at: 20 * time.Second, what: "isolate", who: "node:1", length: 80 * time.Second},
-		fault{at: 160 * time.Second, what: "tell-blocks"}, // The run lasts until the statement would have stopped waiting.
+		// The run lasts until the statement would have stopped waiting.
+		fault{at: 160 * time.Second, what: "tell-blocks"},
 	)
 	p.size.patient = false
 	p.size.measured = false

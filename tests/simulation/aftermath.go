@@ -37,7 +37,8 @@ func drawAftermath(r *rand.Rand, p *plan) {
 	aim.shape(p, r)
 }
 
-// losesAlone lets the first primary acknowledge alone and takes it for that long; a person forces the second replica at the time returned.
+// losesAlone lets the first primary acknowledge alone and takes it for that long; a person forces the
+// second replica at the time returned.
 func losesAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
 	p.recorded = true
 	p.heal = healAt
@@ -62,7 +63,14 @@ func forcedRestarts(p *plan, r *rand.Rand) {
 // forcedDies ends the target's container between FORCE and the role PRIMARY.
 func forcedDies(p *plan, r *rand.Rand) {
 	at := losesAlone(p, r, span(r, 60*time.Second, 160*time.Second))
-	p.hit(fault{at: at, what: "kill", who: "node:1", aim: "phase forced/promoting", nth: 1, delay: span(r, 0, 500*time.Millisecond)})
+	p.hit(fault{
+		at:    at,
+		what:  "kill",
+		who:   "node:1",
+		aim:   "phase forced/promoting",
+		nth:   1,
+		delay: span(r, 0, 500*time.Millisecond),
+	})
 }
 
 // forcedForgotten loses the Lease and the status, and with them all that tells of the FORCE.
@@ -74,7 +82,13 @@ func forcedForgotten(p *plan, r *rand.Rand) {
 // livesOnWithPeer cuts the primary off together with a secondary for longer than allowDataLoss waits.
 func livesOnWithPeer(p *plan, r *rand.Rand) {
 	p.people.drawn, p.people.lossAfter = true, time.Duration(30+r.IntN(30))*time.Second
-	p.hit(fault{at: quiet + span(r, 0, 20*time.Second), what: "island", who: "primary", other: someSecondary(r, p), length: span(r, 170*time.Second, 210*time.Second)})
+	p.hit(fault{
+		at:     quiet + span(r, 0, 20*time.Second),
+		what:   "island",
+		who:    "primary",
+		other:  someSecondary(r, p),
+		length: span(r, 170*time.Second, 210*time.Second),
+	})
 }
 
 // outvoted forces a replica beside others that have gone on without it, and restarts it.
@@ -99,7 +113,9 @@ func stopsSecondary(p *plan, r *rand.Rand) {
 
 // stopsInterrupted deletes the pods of secondaries, and ends either side while they step aside.
 func stopsInterrupted(p *plan, r *rand.Rand) {
-	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-20*time.Second; at += span(r, 5*time.Second, 90*time.Second) {
+	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-20*time.Second; at += span(
+		r, 5*time.Second, 90*time.Second,
+	) {
 		who := someSecondary(r, p)
 		p.hit(fault{at: at, what: "delete-pod", who: who},
 			fault{at: at + span(r, 0, 2*time.Second), what: "kill", who: []string{who, who, "primary"}[r.IntN(3)]})
@@ -111,7 +127,12 @@ func stopsNeeded(p *plan, r *rand.Rand) {
 	p.gap = 30 * time.Second
 	at := settledAt + span(r, 0, 10*time.Second)
 	p.hit(fault{at: at, what: "delete-pod", who: "node:1"},
-		fault{at: at + span(r, 80*time.Second, 100*time.Second), what: "poweroff", who: "node:2", length: span(r, 60*time.Second, 80*time.Second)})
+		fault{
+			at:     at + span(r, 80*time.Second, 100*time.Second),
+			what:   "poweroff",
+			who:    "node:2",
+			length: span(r, 60*time.Second, 80*time.Second),
+		})
 }
 
 // nobodyFollows moves the primary of a pair, and loses the old one before it follows.
@@ -121,15 +142,30 @@ func nobodyFollows(p *plan, r *rand.Rand) {
 	p.colocated = false
 	at := settledAt + span(r, 0, 30*time.Second)
 	p.hit(fault{at: at, what: "move", who: "node:1"},
-		fault{at: at, what: "poweroff", who: "node:0", length: span(r, 40*time.Second, 80*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 0, 50*time.Millisecond)})
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "node:0",
+			length: span(r, 40*time.Second, 80*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, 0, 50*time.Millisecond),
+		})
 }
 
 // withoutAutomatic leaves a primary without proof until its manager takes it offline, while automatic failover is off.
 func withoutAutomatic(p *plan, r *rand.Rand) {
 	p.people.drawn = true
 	p.people.noAutomatic = true
-	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-60*time.Second; at += span(r, 60*time.Second, 200*time.Second) {
-		p.hit(fault{at: at, what: []string{"unseen", "isolate"}[r.IntN(2)], who: "node:0", length: span(r, 15*time.Second, 60*time.Second)})
+	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-60*time.Second; at += span(
+		r, 60*time.Second, 200*time.Second,
+	) {
+		p.hit(fault{
+			at:     at,
+			what:   []string{"unseen", "isolate"}[r.IntN(2)],
+			who:    "node:0",
+			length: span(r, 15*time.Second, 60*time.Second),
+		})
 	}
 }
 
@@ -149,13 +185,27 @@ func followsFurther(p *plan, r *rand.Rand) {
 	p.end = endAt
 	p.limit = limitAt
 	at := quiet + span(r, 0, 10*time.Second)
-	p.hit(fault{at: at, what: "split", who: "node:0", other: "node:1", length: span(r, 150*time.Second, 200*time.Second)},
+	p.hit(fault{
+		at:     at,
+		what:   "split",
+		who:    "node:0",
+		other:  "node:1",
+		length: span(r, 150*time.Second, 200*time.Second),
+	},
 		fault{at: at + span(r, 0, 3*time.Millisecond), what: "flood", who: "node:0"})
 	at += span(r, 5*time.Second, 40*time.Second)
 	p.hit(
 		fault{at: at, what: "poweroff", who: "node:1", length: span(r, 50*time.Second, 70*time.Second)},
 		fault{at: at, what: "poweroff", who: "node:0", length: span(r, 140*time.Second, 180*time.Second)},
-		fault{at: at, what: "poweroff", who: "holder", length: span(r, 80*time.Second, 110*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 3*time.Second, 20*time.Second)},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "holder",
+			length: span(r, 80*time.Second, 110*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, 3*time.Second, 20*time.Second),
+		},
 	)
 }
 
@@ -167,7 +217,15 @@ func wakesUp(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 10*time.Second)
 	p.hit(
 		fault{at: at, what: "stand", who: "primary", length: span(r, 35*time.Second, 60*time.Second)},
-		fault{at: at, what: "cut-endpoints", who: "holder", length: 70 * time.Second, aim: "phase failover/promoting", nth: 1, delay: span(r, 0, 300*time.Millisecond)},
+		fault{
+			at:     at,
+			what:   "cut-endpoints",
+			who:    "holder",
+			length: 70 * time.Second,
+			aim:    "phase failover/promoting",
+			nth:    1,
+			delay:  span(r, 0, 300*time.Millisecond),
+		},
 	)
 }
 
@@ -194,7 +252,17 @@ func forcedAside(p *plan, r *rand.Rand) {
 	p.limit = limitAt
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(fault{at: at, what: "delete-pod", who: "node:1"},
-		fault{at: at + span(r, 1500*time.Millisecond, 4*time.Second), what: "island", who: "node:0", other: "node:2", length: span(r, 80*time.Second, 120*time.Second)})
+		fault{
+			at:     at + span(r, 1500*time.Millisecond, 4*time.Second),
+			what:   "island",
+			who:    "node:0",
+			other:  "node:2",
+			length: span(r, 80*time.Second, 120*time.Second),
+		})
 	at += span(r, 10*time.Second, 45*time.Second)
-	p.hit(fault{at: at, what: "hand-force", who: "node:1"}, fault{at: at + span(r, 2*time.Second, 12*time.Second), what: "kill", who: "node:1"})
+	p.hit(fault{at: at, what: "hand-force", who: "node:1"}, fault{
+		at:   at + span(r, 2*time.Second, 12*time.Second),
+		what: "kill",
+		who:  "node:1",
+	})
 }

@@ -98,7 +98,11 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		c.check.accept(n)
 		i.moves++
 		c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID: fmt.Sprintf("force-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: n.name, AllowDataLoss: true, By: "somebody",
+			ID:            fmt.Sprintf("force-%d", i.moves),
+			Kind:          v1alpha1.RequestFailover,
+			Target:        n.name,
+			AllowDataLoss: true,
+			By:            "somebody",
 		}.String())
 	default:
 		return i.blocking(f, n)

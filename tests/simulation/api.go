@@ -124,13 +124,14 @@ func ask[T any](ctx context.Context, k *kube, do func(a *apiServer) (T, error)) 
 		ctx, cancel = context.WithTimeout(ctx, deadConnection)
 		defer cancel()
 	}
-	v, err := k.p.call(ctx, a.host, a.station, kindAPI, func() delay { return a.disturb(k.p) }, func() *proc { return a.proc }, func(back reply) {
-		if a.away > 0 {
-			return // requests hang until their own time-out
-		}
-		v, err := do(a)
-		back(v, err)
-	})
+	v, err := k.p.call(ctx, a.host, a.station, kindAPI, func() delay { return a.disturb(k.p) },
+		func() *proc { return a.proc }, func(back reply) {
+			if a.away > 0 {
+				return // requests hang until their own time-out
+			}
+			v, err := do(a)
+			back(v, err)
+		})
 	t, _ := v.(T)
 	if err != nil {
 		if _, ok := err.(apierrors.APIStatus); ok { // made a line ago
@@ -236,7 +237,11 @@ func (k *kube) view() *objects {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	a := k.a
-	if k.seen != nil && (k.seen.version == a.podsSeen || a.away > 0 || !w.reaches(a.host, k.p.host, kindAPI) || !w.reaches(k.p.host, a.host, kindAPI)) {
+	if k.seen != nil &&
+		(k.seen.version == a.podsSeen ||
+			a.away > 0 ||
+			!w.reaches(a.host, k.p.host, kindAPI) ||
+			!w.reaches(k.p.host, a.host, kindAPI)) {
 		return k.seen
 	}
 	if a.behind > 0 && k.cached && k.seen != nil {
@@ -255,7 +260,8 @@ func (k *kube) late() *objects {
 		at = max(at, k.coming[n-1].at)
 	}
 	if newest != k.a.podsSeen {
-		at = max(at, w.now()+within(w.draw(counter{from: k.p.station, to: k.a.station, what: kindOther}), 0, mostBehind))
+		at = max(at,
+			w.now()+within(w.draw(counter{from: k.p.station, to: k.a.station, what: kindOther}), 0, mostBehind))
 		k.coming = append(k.coming, arrival{objects: k.a.objects(), at: at})
 	}
 	for len(k.coming) > 0 && k.coming[0].at <= w.now() {
@@ -267,7 +273,12 @@ func (k *kube) late() *objects {
 
 // objects are the present ones; mu is held.
 func (a *apiServer) objects() *objects {
-	o := &objects{version: a.podsSeen, pods: map[string]*corev1.Pod{}, claims: map[string]*corev1.PersistentVolumeClaim{}, nodes: map[string]*corev1.Node{}}
+	o := &objects{
+		version: a.podsSeen,
+		pods:    map[string]*corev1.Pod{},
+		claims:  map[string]*corev1.PersistentVolumeClaim{},
+		nodes:   map[string]*corev1.Node{},
+	}
 	for n, p := range a.pods {
 		o.pods[n] = p
 	}
@@ -410,7 +421,12 @@ type groupStatus struct {
 }
 
 // Patch implements client.SubResourceWriter for the group's status: always with the version it read.
-func (s groupStatus) Patch(ctx context.Context, obj client.Object, _ client.Patch, _ ...client.SubResourcePatchOption) error {
+func (s groupStatus) Patch(
+	ctx context.Context,
+	obj client.Object,
+	_ client.Patch,
+	_ ...client.SubResourcePatchOption,
+) error {
 	u, ok := obj.(*unstructured.Unstructured)
 	if !ok {
 		return fmt.Errorf("the API server does not patch the status of %T", obj)

@@ -18,7 +18,9 @@ func TestACordonWaitsForALargeTransaction(t *testing.T) {
 		fault{at: 45 * time.Second, what: "cordon", who: "primary", other: marks()[0], length: 90 * time.Second})
 	p.faults = p.faults[1:] // no burst
 	r := simulate(t, p, passwords(t), true)
-	if r.failed() || r.promotions != 2 || slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "reverting app") }) {
+	if r.failed() ||
+		r.promotions != 2 ||
+		slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "reverting app") }) {
 		t.Errorf("want one switchover and no revert, got %d promotions\n%s", r.promotions, r.text())
 	}
 }
@@ -33,7 +35,10 @@ func TestADeletedPVCWaitsForTheRecoveryOfItsPrimary(t *testing.T) {
 	p.topology.secondDatabase = true
 	p.size.gigabytes = 1
 	p.readings.UndoBeforeOnline = true
-	if r := simulate(t, p, passwords(t), true); r.failed() || r.promotions != 3 || strings.Contains(r.text(), "recovery app is interrupted") {
-		t.Errorf("want a failover, a whole recovery and then a switchover, got %d promotions\n%s", r.promotions, r.text())
+	if r := simulate(t, p, passwords(t), true); r.failed() ||
+		r.promotions != 3 ||
+		strings.Contains(r.text(), "recovery app is interrupted") {
+		t.Errorf("want a failover, a whole recovery and then a switchover, got %d promotions\n%s",
+			r.promotions, r.text())
 	}
 }

@@ -199,7 +199,10 @@ func (b *backups) strike(f fault, n *node) bool {
 func (b *backups) request(n *node, log bool) {
 	b.requests++
 	t := ag.Task{
-		ID: fmt.Sprint("backup-", b.requests), Kind: ag.TaskBackup, AGUID: b.c.config.UID, Epoch: b.c.check.healing.record.Epoch,
+		ID:     fmt.Sprint("backup-", b.requests),
+		Kind:   ag.TaskBackup,
+		AGUID:  b.c.config.UID,
+		Epoch:  b.c.check.healing.record.Epoch,
 		Backup: &ag.BackupTask{Log: log},
 	}
 	m := n.manager

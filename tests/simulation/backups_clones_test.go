@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// clone starts a copy of the cluster with its etcd and its volumes. It has the same store and archive, and other clients.
+// clone starts a copy of the cluster with its etcd and its volumes. It has the same store and archive,
+// and other clients.
 func (c *cluster) clone(p plan) *cluster {
 	p.seed = p.seed + 1
 	p.faults = nil
@@ -90,7 +91,8 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 			p.without = c.without
 			synctest.Test(t, func(t *testing.T) {
 				original := newCluster(newWorld(p.seed, false), p, o)
-				original.backups.claimsFrom = time.Now().Add(time.Hour) // until it notices the clone, what it claims is wrong
+				// until it notices the clone, what it claims is wrong
+				original.backups.claimsFrom = time.Now().Add(time.Hour)
 				original.w.wg.Go(original.w.run)
 				time.Sleep(cloned)
 				clone := original.clone(p)
@@ -108,7 +110,8 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 					x.kill()
 					x.w.mu.Unlock()
 					x.w.stop()
-					if t.Log(x.backups.results); noticed && (len(x.check.violations) > 0 || x.backups.results.refused > 0) {
+					if t.Log(x.backups.results); noticed &&
+						(len(x.check.violations) > 0 || x.backups.results.refused > 0) {
 						t.Error(x.check.violations)
 					}
 				}

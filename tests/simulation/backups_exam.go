@@ -24,7 +24,8 @@ type examResults struct {
 	// restores equal the ledger. abandoned of them follow a branch that a forced failover has left.
 	// For unnamed of those, an instance manager of 0.3.0 has recorded too little for the plan to say so.
 	restores, abandoned, unnamed int
-	// claims counts the restorable times of the status that were checked, and present the restores of a running database to "now".
+	// claims counts the restorable times of the status that were checked, and present the restores of a
+	// running database to "now".
 	claims, present int
 	// notSynchronized counts the answers Msg 41142.
 	notSynchronized int
@@ -32,13 +33,14 @@ type examResults struct {
 	refused int
 	holes   holeCounts
 	keys    keyResults
-	// underWay counts the faults that struck during a full or differential backup, and inTheWay the backups that still ran
-	// when their server was taken offline.
+	// underWay counts the faults that struck during a full or differential backup, and inTheWay the backups that still
+	// ran when their server was taken offline.
 	underWay, inTheWay int
 	rebuilds           rebuildCounts
 	// expired counts the sets that retention has deleted.
 	expired int
-	// unanswered counts the writes that failed after the first backups, and logPause is the longest time without a log backup.
+	// unanswered counts the writes that failed after the first backups, and logPause is the longest time
+	// without a log backup.
 	unanswered int
 	logPause   time.Duration
 	// outage is the time without a commit around the last promotion.
@@ -64,9 +66,11 @@ func (r *examResults) add(o examResults) {
 }
 
 func (r examResults) String() string {
-	return fmt.Sprintf("%d restores equal the ledger, %d of them on an abandoned branch (%d not named, under 0.3.0); %d moments in holes; %d faults during data backups; %d sets expired\n"+
+	return fmt.Sprintf("%d restores equal the ledger, %d of them on an abandoned branch (%d not named, under 0.3.0); "+
+		"%d moments in holes; %d faults during data backups; %d sets expired\n"+
 		"%d claims of the status; %d restores to now; %d times Msg 41142\nholes by cause: %s",
-		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized, r.holes) +
+		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized,
+		r.holes) +
 		r.keys.line() + "\n" + r.rebuilds.String()
 }
 
@@ -77,7 +81,8 @@ type exam struct {
 	archive *archive.Archive
 	// until is the last moment that must be restorable.
 	until time.Time
-	// excused are, by database, the times that the schedule has made unrestorable, and windows those that the product lists.
+	// excused are, by database, the times that the schedule has made unrestorable, and windows those that
+	// the product lists.
 	excused map[string][]excuse
 	windows map[string][]backup.Window
 	// met are the excuses that were needed.
@@ -99,8 +104,10 @@ func (b *backups) examine() {
 		return
 	}
 	e, err := b.newExam(until)
-	for _, part := range []func() error{e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
-		e.recoverClaimed, e.expire, e.recoverOldestKept} {
+	for _, part := range []func() error{
+		e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
+		e.recoverClaimed, e.expire, e.recoverOldestKept,
+	} {
 		if err == nil {
 			err = part()
 		}
@@ -163,7 +170,9 @@ func (e *exam) inHole(database string, at time.Time) bool {
 
 func (e *exam) listWindows() error {
 	timeline, problems, err := e.archive.Timeline(context.Background())
-	problems = slices.DeleteFunc(problems, func(p *archive.Problem) bool { return e.deleted.ID != "" && strings.Contains(p.Key, e.deleted.ID) })
+	problems = slices.DeleteFunc(problems, func(p *archive.Problem) bool {
+		return e.deleted.ID != "" && strings.Contains(p.Key, e.deleted.ID)
+	})
 	if err != nil || len(problems) > 0 {
 		return fmt.Errorf("timeline: %v, %w", problems, err)
 	}
@@ -238,7 +247,9 @@ func (e *exam) restore(database string, at time.Time) error {
 	id := e.archive.Info().ID
 	rows, report, err := e.spare.restore(id, database, at)
 	if _, refused := errors.AsType[refusedRestore](err); refused &&
-		(!covers(e.windows[database], at) || (e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork))) && e.inHole(database, at) {
+		(!covers(e.windows[database], at) ||
+			(e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork))) &&
+		e.inHole(database, at) {
 		e.results.refused++
 		return nil
 	}
@@ -291,7 +302,9 @@ func promisedUntil(plan chain.Restore, at time.Time, notes []string) time.Time {
 func (e *exam) lostUnder030(rows []int64) bool {
 	return slices.ContainsFunc(e.ledger.terms, func(t ledgerTerm) bool {
 		return t.of030 && t.forced && !e.c.readings.RecoveryLSNShown &&
-			slices.ContainsFunc(rows, func(v int64) bool { return e.ledger.writes[v] != nil && e.ledger.lostAt(v).Equal(t.since) })
+			slices.ContainsFunc(rows, func(v int64) bool {
+				return e.ledger.writes[v] != nil && e.ledger.lostAt(v).Equal(t.since)
+			})
 	})
 }
 
@@ -300,7 +313,9 @@ func (e *exam) expire() error {
 	d := e.c.faults.plan.dice("retention")
 	oldest := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
 	pruned, err := e.archive.Prune(context.Background(), archive.Retention{
-		Now: oldest.Add(24 * time.Hour), Days: 1, Confirm: func(context.Context) error { return nil },
+		Now:     oldest.Add(24 * time.Hour),
+		Days:    1,
+		Confirm: func(context.Context) error { return nil },
 	})
 	before := e.windows
 	if err = errors.Join(err, e.listWindows()); err != nil {
@@ -310,10 +325,12 @@ func (e *exam) expire() error {
 	for _, name := range e.c.topology.databases() {
 		for at := oldest; at.Before(e.until); at = at.Add(time.Second) {
 			if covers(before[name], at) && !covers(e.windows[name], at) {
-				return fmt.Errorf("retention: from %s on, it takes what %s needs for %s", timeOfDay(oldest), name, timeOfDay(at))
+				return fmt.Errorf("retention: from %s on, it takes what %s needs for %s",
+					timeOfDay(oldest), name, timeOfDay(at))
 			}
 		}
-		if err := errors.Join(e.restore(name, oldest), e.restore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
+		if err := errors.Join(e.restore(name, oldest),
+			e.restore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}

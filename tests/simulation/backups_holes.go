@@ -27,7 +27,10 @@ const (
 )
 
 var holeCauses = [...]string{
-	"a log backup was destroyed", "a log crosses two forks", "the server refuses a log across a fork", "the clock went back",
+	"a log backup was destroyed",
+	"a log crosses two forks",
+	"the server refuses a log across a fork",
+	"the clock went back",
 	"other software took a log backup", "a file was deleted", "an instance manager of 0.3.0 began the term",
 }
 
@@ -62,9 +65,9 @@ func (l *ledger) short(term int) bool {
 	})
 }
 
-// holesOfTerms are the promotions across which no restore can lead: SQL Server refuses the log, or the term began a fork and ended at
-// once. A log that crosses two forks does not show the first. An instance manager of 0.3.0 needs recovery_lsn, and a document of the
-// epoch before its own.
+// holesOfTerms are the promotions across which no restore can lead: SQL Server refuses the log, or the term began a
+// fork and ended at once. A log that crosses two forks does not show the first. An instance manager of 0.3.0 needs
+// recovery_lsn, and a document of the epoch before its own.
 func (b *backups) holesOfTerms() (holes []hole) {
 	x := b.c.readings
 	for i, t := range b.ledger.terms {
@@ -92,7 +95,12 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 			}
 		}
 		if last.of030 && last.epoch != t.Epoch {
-			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{database: "", at: t.Since.Add(promotionTakes), cause: olderManager}) // a term is dated back
+			// a term is dated back
+			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{
+				database: "",
+				at:       t.Since.Add(promotionTakes),
+				cause:    olderManager,
+			})
 		}
 	}
 	return holes
@@ -138,7 +146,9 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		}
 		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
 			lostItsFirstLog := h.cause == lostLog && lastLog.Epoch < t.Epoch
-			if (h.cause == deletedFile || lostItsFirstLog) && t.Since.Before(w.From) && w.From.Sub(t.Since) <= promotionTakes {
+			if (h.cause == deletedFile || lostItsFirstLog) &&
+				t.Since.Before(w.From) &&
+				w.From.Sub(t.Since) <= promotionTakes {
 				w.From = t.Since
 			}
 		}
@@ -160,8 +170,8 @@ func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 	return time.Time{}
 }
 
-// lostItsBridge reports whether the full backup that had ended a hole of a forced failover was deleted, so recently that the
-// primary need not have replaced it yet.
+// lostItsBridge reports whether the full backup that had ended a hole of a forced failover was deleted, so recently
+// that the primary need not have replaced it yet.
 func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 	isOfThisDatabase := len(sets) > 0 && sets[0].Database == b.deleted.Database
 

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A database in a group can neither be renamed nor leave FULL recovery. So after the group's exam an instance backs up to the same
-// store, and a person changes its database between writes and restores.
+// A database in a group can neither be renamed nor leave FULL recovery. So after the group's exam an instance backs up
+// to the same store, and a person changes its database between writes and restores.
 
 type change int
 
@@ -83,7 +83,8 @@ func (e *instanceExam) exec(batch string) {
 
 // work writes for a random time.
 func (e *instanceExam) work(least, most time.Duration) {
-	for end := time.Now().Add(span(e.dice.Rand, least, most)); time.Now().Before(end) && e.sleep(span(e.dice.Rand, time.Second, 8*time.Second)); {
+	for end := time.Now().Add(span(e.dice.Rand, least, most)); time.Now().Before(end) &&
+		e.sleep(span(e.dice.Rand, time.Second, 8*time.Second)); {
 		v := int64(len(e.ledger.order) + 1)
 		w := &write{database: firstName, begun: time.Now()}
 		e.exec(fmt.Sprintf("INSERT INTO %s.dbo.t (v) VALUES (%d)", e.names[0], v))
@@ -110,15 +111,16 @@ func (e *instanceExam) apply(c change) {
 	}
 }
 
-// checkClaim restores to both ends of the time that the status calls restorable, and to a moment in between. Idle time at its end
-// needs no backup.
+// checkClaim restores to both ends of the time that the status calls restorable, and to a moment in between. Idle time
+// at its end needs no backup.
 func (e *instanceExam) checkClaim() {
 	s := e.handler.Status(e.ctx).Archive
 	if e.err != nil || s == nil || !s.Known || s.Until.IsZero() {
 		return
 	}
 	if e.b.results.claims++; s.From.After(s.Until) {
-		e.err = fmt.Errorf("claim: the instance's time begins at %s, after its end at %s", timeOfDay(s.From), timeOfDay(s.Until))
+		e.err = fmt.Errorf("claim: the instance's time begins at %s, after its end at %s",
+			timeOfDay(s.From), timeOfDay(s.Until))
 		return
 	}
 	for _, at := range []time.Time{s.From, s.From.Add(span(e.dice.Rand, 0, s.Until.Sub(s.From)+1)), s.Until} {
@@ -126,13 +128,15 @@ func (e *instanceExam) checkClaim() {
 		if until := e.checkRestore(at); !until.Equal(at) {
 			until = e.checkRestore(time.Time{})
 			if until.After(at) || e.ledger.toldBetween(firstName, until, at) != 0 {
-				e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s to %s restorable, but %s is not", timeOfDay(s.From), timeOfDay(s.Until), timeOfDay(at)))
+				e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s to %s restorable, but %s is not",
+					timeOfDay(s.From), timeOfDay(s.Until), timeOfDay(at)))
 			}
 		}
 	}
 }
 
-// checkRestore restores from the store alone, under each name, and compares the rows with the moment that the restore reports.
+// checkRestore restores from the store alone, under each name, and compares the rows with the moment that
+// the restore reports.
 // It returns the latest of those, or zero if all were refused.
 func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(e.names))) {
@@ -140,7 +144,12 @@ func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 		if err != nil || e.err != nil {
 			continue
 		}
-		rows, report, err := e.restoreFrom(backup.Source{Store: &e.b.plan.policy.Store, Archive: instanceArchive, Database: name, At: at}, ag.RestoreBeside)
+		rows, report, err := e.restoreFrom(backup.Source{
+			Store:    &e.b.plan.policy.Store,
+			Archive:  instanceArchive,
+			Database: name,
+			At:       at,
+		}, ag.RestoreBeside)
 		if at.IsZero() {
 			rows = e.ledger.upTo(report.Until, rows)
 		}

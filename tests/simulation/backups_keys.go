@@ -226,7 +226,8 @@ func (k *backupKeys) createIfDue(ctx context.Context, primary *node) {
 
 	err := k.onServer(ctx, primary, func(ctx context.Context, conn mssql.Conn) error {
 		row, err := mssql.FirstRow(conn.Query(ctx, fmt.Sprintf(
-			"CREATE CERTIFICATE %[1]s WITH SUBJECT = 'backups'; SELECT thumbprint FROM sys.certificates WHERE name = '%[1]s'",
+			"CREATE CERTIFICATE %[1]s WITH SUBJECT = 'backups'; SELECT thumbprint FROM sys.certificates WHERE "+
+				"name = '%[1]s'",
 			name)))
 		if err != nil {
 			return err
@@ -266,7 +267,9 @@ func (k *backupKeys) distribute(ctx context.Context) (everywhere bool) {
 
 			if !has {
 				everywhere = false
-				_ = k.onServer(ctx, n, func(ctx context.Context, conn mssql.Conn) error { return installCertificate(ctx, conn, c) })
+				_ = k.onServer(ctx, n, func(ctx context.Context, conn mssql.Conn) error {
+					return installCertificate(ctx, conn, c)
+				})
 			}
 		}
 
@@ -384,7 +387,8 @@ func (k *backupKeys) protectorsOn(ctx context.Context, n *node) (map[string]stri
 
 func protectStatement(database, certificate string, hasKey bool) string {
 	if hasKey {
-		return fmt.Sprintf("USE %s; ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE %s", database, certificate)
+		return fmt.Sprintf("USE %s; ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE %s",
+			database, certificate)
 	}
 
 	return fmt.Sprintf("USE %[1]s; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 "+

@@ -72,7 +72,8 @@ func (k *backupKeys) watchClaims() {
 
 	for _, at := range []time.Time{s.From, s.Until} {
 		if err := k.checkCertificatesAt(primary, at); err != nil {
-			c.violation("claim: the primary calls %s to %s restorable, but %v", timeOfDay(s.From), timeOfDay(s.Until), err)
+			c.violation("claim: the primary calls %s to %s restorable, but %v",
+				timeOfDay(s.From), timeOfDay(s.Until), err)
 		}
 	}
 }
@@ -308,12 +309,17 @@ func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup
 }
 
 func (s *spare) awaitRecovery(ctx context.Context, from backup.Recovery) (*backup.RecoveryReport, error) {
-	task := ag.Task{ID: "recovery", Kind: ag.TaskRecover, AGUID: s.b.c.config.UID, Recover: &ag.RecoverTask{
-		Step:  ag.RecoverRestore,
-		From:  from,
-		Key:   s.recoveryKey,
-		Store: &backup.Credentials{For: s.b.plan.policy.Store},
-	}}
+	task := ag.Task{
+		ID:    "recovery",
+		Kind:  ag.TaskRecover,
+		AGUID: s.b.c.config.UID,
+		Recover: &ag.RecoverTask{
+			Step:  ag.RecoverRestore,
+			From:  from,
+			Key:   s.recoveryKey,
+			Store: &backup.Credentials{For: s.b.plan.policy.Store},
+		},
+	}
 
 	for ctx.Err() == nil && s.sleep(time.Second) {
 		answer, err := s.handler.Task(ctx, task)

@@ -58,12 +58,17 @@ func TestCI_AStandbyAndARecoveryFindDroppedCertificates(t *testing.T) {
 		standby, err := b.startSpare(nil)
 		defer standby.stop()
 
-		task := ag.Task{ID: "standby", Kind: ag.TaskRecover, AGUID: b.c.config.UID, Recover: &ag.RecoverTask{
-			Step:  ag.RecoverRestore,
-			From:  backup.Recovery{Archive: copied, Follow: true},
-			Key:   ag.Password(b.keys.key.String()),
-			Store: &backup.Credentials{For: b.plan.policy.Store},
-		}}
+		task := ag.Task{
+			ID:    "standby",
+			Kind:  ag.TaskRecover,
+			AGUID: b.c.config.UID,
+			Recover: &ag.RecoverTask{
+				Step:  ag.RecoverRestore,
+				From:  backup.Recovery{Archive: copied, Follow: true},
+				Key:   ag.Password(b.keys.key.String()),
+				Store: &backup.Credentials{For: b.plan.policy.Store},
+			},
+		}
 
 		for err == nil && b.c.w.now() < 9*time.Minute && standby.sleep(5*time.Second) {
 			if b.c.w.now() > 7*time.Minute {

@@ -44,14 +44,24 @@ type ledgerTerm struct {
 func (b *backups) promoted(n *node) {
 	if b != nil {
 		op := b.c.operation()
-		b.ledger.terms = append(b.ledger.terms, ledgerTerm{since: time.Now(), epoch: b.c.check.healing.record.Epoch, forced: op != nil && op.Kind == ag.OperationForced, of030: n.of030, holds: holds(n.disk)})
+		b.ledger.terms = append(b.ledger.terms, ledgerTerm{
+			since:  time.Now(),
+			epoch:  b.c.check.healing.record.Epoch,
+			forced: op != nil && op.Kind == ag.OperationForced,
+			of030:  n.of030,
+			holds:  holds(n.disk),
+		})
 	}
 }
 
 // sends enters a write that begins; mu is held.
 func (b *backups) sends(wr *writer, v int64) {
 	if b != nil {
-		b.ledger.writes[v], b.ledger.order = &write{database: wr.database, term: wr.node.promoted - 1, begun: time.Now()}, append(b.ledger.order, v)
+		b.ledger.writes[v], b.ledger.order = &write{
+			database: wr.database,
+			term:     wr.node.promoted - 1,
+			begun:    time.Now(),
+		}, append(b.ledger.order, v)
 	}
 }
 
@@ -70,7 +80,8 @@ func (l *ledger) inHistory(term int, v int64) bool {
 // lostAt is when a promotion lost an acknowledged value, or zero.
 func (l *ledger) lostAt(v int64) time.Time {
 	w := l.writes[v]
-	if i := slices.IndexFunc(l.terms[w.term+1:], func(t ledgerTerm) bool { return !t.holds[v] }); i >= 0 && !w.acknowledged.IsZero() {
+	if i := slices.IndexFunc(l.terms[w.term+1:], func(t ledgerTerm) bool { return !t.holds[v] }); i >= 0 &&
+		!w.acknowledged.IsZero() {
 		return l.terms[w.term+1+i].since
 	}
 	return time.Time{}
@@ -87,7 +98,10 @@ func (l *ledger) abandoned(database string, at time.Time) bool {
 // toldBetween returns a value that was acknowledged after one moment and up to another and was never lost, or 0.
 func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
 	for _, v := range l.order {
-		if w := l.writes[v]; w.database == database && w.acknowledged.After(from) && !w.acknowledged.After(until) && l.lostAt(v).IsZero() {
+		if w := l.writes[v]; w.database == database &&
+			w.acknowledged.After(from) &&
+			!w.acknowledged.After(until) &&
+			l.lostAt(v).IsZero() {
 			return v
 		}
 	}
@@ -156,8 +170,8 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 	return "it mixes histories: no primary ever had all of its rows"
 }
 
-// upTo leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest moment is
-// restored to its end, and has what was committed while it ran.
+// upTo leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest
+// moment is restored to its end, and has what was committed while it ran.
 func (l *ledger) upTo(at time.Time, rows []int64) []int64 {
 	return slices.DeleteFunc(rows, func(v int64) bool {
 		w := l.writes[v]

@@ -21,7 +21,8 @@ import (
 // mishaps are what people, other software and unusual stores add to the failovers.
 type mishaps struct {
 	losesAnswers, immutable, unordered bool
-	// present asks for a restore to "now" on the primary, and foreignFirst for another tool's log backup just before it.
+	// present asks for a restore to "now" on the primary, and foreignFirst for another tool's log backup
+	// just before it.
 	present, foreignFirst bool
 	// clock is the servers' local time, if it is not that of the policy's zone.
 	clock *time.Location
@@ -39,8 +40,18 @@ func withMishaps(p plan) plan {
 	d := p.dice("mishaps")
 	last := p.faults[len(p.faults)-1].at
 	oneIn := func(n int) bool { return d.IntN(n) == 0 }
-	p.backups.mishaps = mishaps{losesAnswers: oneIn(2), immutable: oneIn(2), unordered: oneIn(3), present: true, foreignFirst: oneIn(2)}
-	for _, f := range []fault{{what: "foreign-log", who: "primary"}, {what: d.oneOf("delete-log", "delete-full")}, {what: "refuse-failover"}} {
+	p.backups.mishaps = mishaps{
+		losesAnswers: oneIn(2),
+		immutable:    oneIn(2),
+		unordered:    oneIn(3),
+		present:      true,
+		foreignFirst: oneIn(2),
+	}
+	for _, f := range []fault{
+		{what: "foreign-log", who: "primary"},
+		{what: d.oneOf("delete-log", "delete-full")},
+		{what: "refuse-failover"},
+	} {
 		f.at, f.nth = span(d.Rand, firstBackups, last), d.IntN(len(p.topology.databases()))
 		if oneIn(3) {
 			p.faults = append(p.faults, f)
@@ -57,9 +68,15 @@ func withMishaps(p plan) plan {
 }
 
 func (m mishaps) storeFaults(w *world) storetest.Faults {
-	return storetest.Faults{RefuseOverwrites: m.immutable, Unordered: m.unordered, LoseAnswer: func(op storetest.Op, key string) bool {
-		return m.losesAnswers && op != storetest.OpDelete && mix(w.seed, uint64(crc32.ChecksumIEEE([]byte(w.steady(key)))))%5 == 0
-	}}
+	return storetest.Faults{
+		RefuseOverwrites: m.immutable,
+		Unordered:        m.unordered,
+		LoseAnswer: func(op storetest.Op, key string) bool {
+			return m.losesAnswers &&
+				op != storetest.OpDelete &&
+				mix(w.seed, uint64(crc32.ChecksumIEEE([]byte(w.steady(key)))))%5 == 0
+		},
+	}
 }
 
 // refusal answers a FAILOVER with Msg 41142 in place of the server, if the schedule says so. It takes mu.
@@ -70,7 +87,11 @@ func (b *backups) refusal(batch string) error {
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
 	b.results.notSynchronized++
-	e := &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgNotSynchronized, Message: "One or more databases are not synchronized"}
+	e := &ag.Error{
+		Kind:    ag.ErrMsg,
+		Number:  ag.MsgNotSynchronized,
+		Message: "One or more databases are not synchronized",
+	}
 	e.All = append(e.All, e.Number)
 	return e
 }
@@ -112,7 +133,8 @@ func (b *backups) deleteFile(database string, kind chain.Kind) {
 
 // needsDeleted reports whether a set is the deleted full backup, or a differential on it.
 func (b *backups) needsDeleted(s chain.Set) bool {
-	return b.deleted.Kind == chain.Full && (s.ID == b.deleted.ID || (s.Kind == chain.Differential && s.BaseGUID == b.deleted.SetGUID))
+	return b.deleted.Kind == chain.Full &&
+		(s.ID == b.deleted.ID || (s.Kind == chain.Differential && s.BaseGUID == b.deleted.SetGUID))
 }
 
 // mayMissDeletion reports whether the primary need not know of the deleted file yet. One that was promoted since must.
@@ -128,7 +150,8 @@ func (b *backups) expects(p backup.Problem) bool {
 			(foreign && p.Reason == rules.ReasonForeignLogs) || (b.deleted.ID != "" && p.Reason == "ObjectsLost"))
 }
 
-// restorePresent restores a database of the running group to "now". An instance manager of 0.3.0 promises nothing there. It takes mu.
+// restorePresent restores a database of the running group to "now". An instance manager of 0.3.0 promises
+// nothing there. It takes mu.
 func (b *backups) restorePresent() {
 	b.c.w.mu.Lock()
 	n := b.c.primary()
@@ -145,8 +168,8 @@ func (b *backups) restorePresent() {
 	b.fail(s.restoreNow(&b.ledger, name, name))
 }
 
-// restoreNow demands that a restore of a running database has all that was acknowledged before it was asked for. database is the
-// ledger's name for it.
+// restoreNow demands that a restore of a running database has all that was acknowledged before it was asked for.
+// database is the ledger's name for it.
 func (s *spare) restoreNow(l *ledger, database, name string) error {
 	asked := time.Now().Truncate(time.Millisecond)
 	rows, report, err := s.restoreFrom(backup.Source{Database: name}, ag.RestoreBeside)
@@ -158,7 +181,8 @@ func (s *spare) restoreNow(l *ledger, database, name string) error {
 	// A full backup reads its last log record shortly before it is seen to finish.
 	at := slices.MaxFunc([]time.Time{asked, report.Until.Add(-50 * time.Millisecond)}, time.Time.Compare)
 	if wrong := l.judge(database, at, l.upTo(at, rows), nil); wrong != "" || report.Until.Before(asked) {
-		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s", name, timeOfDay(asked), timeOfDay(report.Until), wrong)
+		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s",
+			name, timeOfDay(asked), timeOfDay(report.Until), wrong)
 	}
 	s.b.results.restores++
 	s.b.results.present++

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-// The class backups: a group with a backup policy goes through five failovers, one of them forced. Afterward its archive
-// must give back what the clients were told (backups_exam.go).
+// The class backups: a group with a backup policy goes through five failovers, one of them forced. Afterward its
+// archive must give back what the clients were told (backups_exam.go).
 
 // backupPlan is the part of a plan that concerns backups.
 type backupPlan struct {
@@ -26,8 +26,8 @@ type backupPlan struct {
 	// forgery changes what secondaries read, and countsRebuilds has their rebuilds counted: backups_forgery.go.
 	forgery        forgeryPlan
 	countsRebuilds bool
-	// ratio is engine.Config.BackupRatio, volume the capacity of each replica's volume, and rate that of one transfer in bytes a
-	// second. With zero, files are as small as their rows, always fit, and take no time.
+	// ratio is engine.Config.BackupRatio, volume the capacity of each replica's volume, and rate that of one transfer
+	// in bytes a second. With zero, files are as small as their rows, always fit, and take no time.
 	ratio        float64
 	volume, rate int64
 	// firstFull is by how much a large first backup delays the first restorable moment.
@@ -45,8 +45,8 @@ const (
 	fullsPerGiB = 128
 )
 
-// backupsWith is a plan of the class with these faults, on servers that behave as documented. It crosses midnight, because
-// retention deletes log backups in whole days.
+// backupsWith is a plan of the class with these faults, on servers that behave as documented. It crosses midnight,
+// because retention deletes log backups in whole days.
 func backupsWith(seed uint64, faults ...fault) plan {
 	p := ordinaryWith(seed)
 	p.class, p.topology, p.strict, p.people.reseed = classBackups, ordinaryTopology(0), false, true
@@ -54,10 +54,16 @@ func backupsWith(seed uint64, faults ...fault) plan {
 		p.topology = ordinaryTopology(1) // two replicas
 	}
 	p.backups = &backupPlan{
-		begins: time.Date(2000, time.January, 1, 23, 54, 0, 0, time.UTC), request: 40 * time.Millisecond,
+		begins:  time.Date(2000, time.January, 1, 23, 54, 0, 0, time.UTC),
+		request: 40 * time.Millisecond,
 		policy: backup.Policy{
-			Mode: backup.ModeManaged, Store: backup.Location{S3: &backup.S3{Bucket: "sql"}}, Archive: archiveID,
-			Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 30, RetentionDays: 1,
+			Mode:               backup.ModeManaged,
+			Store:              backup.Location{S3: &backup.S3{Bucket: "sql"}},
+			Archive:            archiveID,
+			Full:               backup.Never,
+			Differential:       backup.Never,
+			LogIntervalSeconds: 30,
+			RetentionDays:      1,
 		},
 	}
 	p.faults = faults
@@ -118,7 +124,11 @@ func (d dice) failover() ([]fault, time.Duration) {
 		takes += 30 * s
 	case 3: // the secondaries do not hear of the last log backup
 		if f.length > 0 {
-			faults = append(faults, fault{what: "cast-off", who: "primary", at: -4 * s, length: 10 * s}, fault{what: "backup-log", who: "primary", at: -2 * s})
+			faults = append(faults, fault{what: "cast-off", who: "primary", at: -4 * s, length: 10 * s}, fault{
+				what: "backup-log",
+				who:  "primary",
+				at:   -2 * s,
+			})
 		}
 	}
 	switch again := (fault{what: "kill", nth: 1, delay: span(d.Rand, 0, 2*s)}); d.IntN(10) {
@@ -135,8 +145,8 @@ func (d dice) failover() ([]fault, time.Duration) {
 	return append(faults, f), takes
 }
 
-// forcedFailover leaves one secondary behind, takes all other replicas away, and forces that one. Later a person gives up
-// the commits that it lacks.
+// forcedFailover leaves one secondary behind, takes all other replicas away, and forces that one. Later a person gives
+// up the commits that it lacks.
 func (d dice) forcedFailover() ([]fault, time.Duration) {
 	const s = time.Second
 	off := span(d.Rand, 35*s, 75*s)
@@ -157,9 +167,17 @@ func (d dice) backupTrouble(losesSpool bool) (faults []fault) {
 	const s = time.Second
 	switch {
 	case losesSpool:
-		faults = append(faults, fault{what: "store-away", at: -44 * s, length: 40 * s}, fault{what: "lose-spool", who: "primary", at: -span(d.Rand, 5*s, 12*s)})
+		faults = append(faults, fault{what: "store-away", at: -44 * s, length: 40 * s}, fault{
+			what: "lose-spool",
+			who:  "primary",
+			at:   -span(d.Rand, 5*s, 12*s),
+		})
 	case d.IntN(3) == 0:
-		faults = append(faults, fault{what: "store-away", at: span(d.Rand, -40*s, 30*s), length: span(d.Rand, 5*s, 100*s)})
+		faults = append(faults, fault{
+			what:   "store-away",
+			at:     span(d.Rand, -40*s, 30*s),
+			length: span(d.Rand, 5*s, 100*s),
+		})
 	}
 	if d.IntN(4) == 0 {
 		faults = append(faults, fault{what: "kill", who: d.secondary(), at: -span(d.Rand, 30*s, 44*s)})

@@ -36,7 +36,8 @@ func (b *backups) ports(p *proc, n *node) spool.Ports {
 		disk.files.SetCapacity(b.plan.volume)
 	}
 	return spool.Ports{
-		Disk: disk, Policy: b.policy.Load,
+		Disk:   disk,
+		Policy: b.policy.Load,
 		Credentials: func() (backup.Credentials, error) {
 			return backup.Credentials{For: b.plan.policy.Store, ManifestKey: manifestKey}, nil
 		},
@@ -108,7 +109,8 @@ func (m mover) carry(ctx context.Context, key string, length int64, progress sto
 	rate := m.store.b.plan.rate
 	for done := int64(0); rate > 0 && done < length; progress.Report(done) {
 		piece := min(length-done, 5*rate)
-		m.store.p.sleep(time.Duration(float64(piece) / float64(rate) * float64(time.Second))) // travel finds out if the process has died
+		// travel finds out if the process has died
+		m.store.p.sleep(time.Duration(float64(piece) / float64(rate) * float64(time.Second)))
 		if err := m.store.travel(ctx, key); err != nil {
 			return err
 		}
@@ -142,8 +144,12 @@ func (m mover) Download(ctx context.Context, want chain.File, file string, progr
 	if err != nil {
 		return err
 	}
-	if got := describeFile(want.Key, content); got.Bytes != want.Bytes || (want.SHA256 != "" && got.SHA256 != want.SHA256) {
-		return &store.Error{Reason: store.ReasonDamaged, Message: want.Key + " is not the file that its manifest describes"}
+	if got := describeFile(want.Key, content); got.Bytes != want.Bytes ||
+		(want.SHA256 != "" && got.SHA256 != want.SHA256) {
+		return &store.Error{
+			Reason:  store.ReasonDamaged,
+			Message: want.Key + " is not the file that its manifest describes",
+		}
 	}
 	return m.disk.write(file, content)
 }
@@ -245,8 +251,8 @@ func (p *proc) stagger(id int) {
 	p.sleep(within(p.drawFor(strconv.Itoa(id)), time.Microsecond, time.Millisecond))
 }
 
-// orderedConn is a session of workers that start in one instant, as those of backups do. Their logins all take equally long,
-// and their batches decide who is first, instead of Go's scheduler.
+// orderedConn is a session of workers that start in one instant, as those of backups do. Their logins all take equally
+// long, and their batches decide who is first, instead of Go's scheduler.
 type orderedConn struct{ *conn }
 
 // loginTakes is more than two packets take.

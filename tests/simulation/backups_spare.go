@@ -33,7 +33,13 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	w := b.c.w
 	w.mu.Lock()
 	n := &node{c: c, index: len(c.nodes), name: "spare-0", disk: engine.NewDisk(), host: w.newHost("spare-0")}
-	n.config = engine.Config{ServerName: n.name, Seed: mix(w.seed, 99), SAPassword: saPassword, Readings: c.readings, TimeZone: b.plan.zone()}
+	n.config = engine.Config{
+		ServerName: n.name,
+		Seed:       mix(w.seed, 99),
+		SAPassword: saPassword,
+		Readings:   c.readings,
+		TimeZone:   b.plan.zone(),
+	}
 	s := &spare{manager: &manager{proc: w.newProc("spare-0/mgr", n.managerStation(), n.host), node: n}, b: b}
 	n.startServer()
 	w.mu.Unlock()
@@ -49,9 +55,15 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	own.Replicas = nil
 	ports.Policy = func() *backup.Policy { return policy }
 	loops, err := instance.NewLoops(instance.Ports{
-		Options: c.options, Config: own, Identity: n.identity(), Nonce: n.nonce(), Spool: ports, Remember: n.remember,
-		Clock: func() lease.Instant { return lease.Instant{Mono: w.now(), Wall: time.Now().Round(0)} },
-		Dial:  s.dial, Log: slog.New(teller{w: w, who: s.name}),
+		Options:  c.options,
+		Config:   own,
+		Identity: n.identity(),
+		Nonce:    n.nonce(),
+		Spool:    ports,
+		Remember: n.remember,
+		Clock:    func() lease.Instant { return lease.Instant{Mono: w.now(), Wall: time.Now().Round(0)} },
+		Dial:     s.dial,
+		Log:      slog.New(teller{w: w, who: s.name}),
 	})
 	if err != nil {
 		return s, err
@@ -87,18 +99,35 @@ func (s *spare) restore(archive, database string, at time.Time) ([]int64, backup
 	if s.recoveryKey != "" {
 		return s.recover(archive, database, at)
 	}
-	return s.restoreFrom(backup.Source{Store: &s.b.plan.policy.Store, Archive: archive, Database: database, At: at}, ag.RestoreOrdinary)
+	return s.restoreFrom(backup.Source{
+		Store:    &s.b.plan.policy.Store,
+		Archive:  archive,
+		Database: database,
+		At:       at,
+	}, ag.RestoreOrdinary)
 }
 
 // restoreFrom runs the task restore, and returns the rows of the new database after DBCC CHECKDB has passed.
-func (s *spare) restoreFrom(source backup.Source, outcome ag.RestoreOutcome) (rows []int64, report backup.RestoreReport, err error) {
+func (s *spare) restoreFrom(
+	source backup.Source,
+	outcome ag.RestoreOutcome,
+) (rows []int64, report backup.RestoreReport, err error) {
 	s.restores++
 	name := fmt.Sprint("copy", s.restores)
 	ctx, cancel := context.WithTimeout(s.ctx, restoreTakes)
 	defer cancel()
-	t := ag.Task{ID: name, Kind: ag.TaskRestore, AGUID: s.b.c.config.UID, Epoch: s.epoch, Restore: &ag.RestoreTask{
-		Identity: name, Name: name, Outcome: outcome, Source: source,
-	}}
+	t := ag.Task{
+		ID:    name,
+		Kind:  ag.TaskRestore,
+		AGUID: s.b.c.config.UID,
+		Epoch: s.epoch,
+		Restore: &ag.RestoreTask{
+			Identity: name,
+			Name:     name,
+			Outcome:  outcome,
+			Source:   source,
+		},
+	}
 	a := ag.TaskAnswer{State: ag.TaskRunning}
 	for a.State == ag.TaskRunning && err == nil && ctx.Err() == nil && s.sleep(time.Second) {
 		a, err = s.handler.Task(ctx, t)
@@ -111,7 +140,8 @@ func (s *spare) restoreFrom(source backup.Source, outcome ag.RestoreOutcome) (ro
 		return nil, report, err
 	}
 	defer func() { _ = c.Close() }()
-	results, err := c.Query(ctx, fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t; DROP DATABASE %[1]s", name))
+	results, err := c.Query(ctx,
+		fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t; DROP DATABASE %[1]s", name))
 	if err != nil {
 		return nil, *a.Restore, err
 	}

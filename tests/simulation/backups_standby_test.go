@@ -18,9 +18,17 @@ import (
 func (b *backups) follow(key string, length time.Duration) (report backup.RecoveryReport, restores int64, err error) {
 	s, err := b.startSpare(nil)
 	defer s.stop()
-	task := ag.Task{ID: "standby", Kind: ag.TaskRecover, AGUID: b.c.config.UID, Recover: &ag.RecoverTask{
-		Step: ag.RecoverRestore, From: backup.Recovery{Archive: archiveID, Follow: true}, Key: ag.Password(key), Store: &backup.Credentials{For: b.plan.policy.Store},
-	}}
+	task := ag.Task{
+		ID:    "standby",
+		Kind:  ag.TaskRecover,
+		AGUID: b.c.config.UID,
+		Recover: &ag.RecoverTask{
+			Step:  ag.RecoverRestore,
+			From:  backup.Recovery{Archive: archiveID, Follow: true},
+			Key:   ag.Password(key),
+			Store: &backup.Credentials{For: b.plan.policy.Store},
+		},
+	}
 	for end := time.Now().Add(length); err == nil && time.Now().Before(end) && s.sleep(5*time.Second); {
 		var a ag.TaskAnswer
 		if a, err = s.handler.Task(s.ctx, task); a.Recovery != nil {
@@ -43,15 +51,26 @@ func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 			sample(t, i, 2)
 			var moves []fault
 			for n := range 10 {
-				moves = append(moves, fault{at: firstBackups + time.Duration(n+1)*every, what: "move", who: "secondary:0"})
+				moves = append(moves, fault{
+					at:   firstBackups + time.Duration(n+1)*every,
+					what: "move",
+					who:  "secondary:0",
+				})
 			}
-			p := backupsWith(2, append(moves, fault{at: firstBackups + 13*every, what: "backup-log", who: "primary"})...)
+			p := backupsWith(2, append(moves, fault{
+				at:   firstBackups + 13*every,
+				what: "backup-log",
+				who:  "primary",
+			})...)
 			key, _ := age.GenerateX25519Identity()
 			p.readings.HardenedIsLastBlock, p.backups.policy.Recipient = lastBlock, key.Recipient().String()
 			p.backups.meanwhile = func(b *backups) {
 				time.Sleep(firstBackups) // in virtual time
 				r, restores, err := b.follow(key.String(), 12*every)
-				if err != nil || r.Standby == nil || r.Standby.State != backup.StandbyFollowing || time.Since(r.Until) > every ||
+				if err != nil ||
+					r.Standby == nil ||
+					r.Standby.State != backup.StandbyFollowing ||
+					time.Since(r.Until) > every ||
 					restores != int64(len(p.topology.databases())) {
 					t.Errorf("%d data backups were restored: %+v, %+v, %v", restores, r, r.Standby, err)
 				}

@@ -30,7 +30,13 @@ func TestRestoreMayLackTheTableOnlyBeforeItsCreation(t *testing.T) {
 		{name: "the latest moment", database: "app", at: time.Time{}, err: missing, explained: false},
 		{name: "another database", database: "audit", at: earlier, err: missing, explained: false},
 		{name: "a second error", database: "app", at: earlier, err: alsoDamaged, explained: false},
-		{name: "a refused restore", database: "app", at: earlier, err: refusedRestore{ag.TaskAnswer{Error: missing}}, explained: false},
+		{
+			name:      "a refused restore",
+			database:  "app",
+			at:        earlier,
+			err:       refusedRestore{ag.TaskAnswer{Error: missing}},
+			explained: false,
+		},
 	} {
 		if got := l.explainsMissingTable(c.database, c.at, c.err); got != c.explained {
 			t.Errorf("%s: explained is %t", c.name, got)

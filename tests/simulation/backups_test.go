@@ -25,17 +25,26 @@ func duringFullBackup(f fault, backup bool) plan {
 	f.at = firstBackups + 45*time.Second
 	p := backupsWith(2, f)
 	if backup {
-		p.faults = append(p.faults, fault{at: f.at - 10*time.Second, what: "slow-backups", who: "primary"}, fault{at: f.at - 5*time.Second, what: "backup-create", who: "primary"})
+		p.faults = append(p.faults, fault{at: f.at - 10*time.Second, what: "slow-backups", who: "primary"}, fault{
+			at:   f.at - 5*time.Second,
+			what: "backup-create",
+			who:  "primary",
+		})
 	}
 	return p
 }
 
-// The simulated server ends a running backup at OFFLINE without delay, so this shows only that the product does not wait for one.
+// The simulated server ends a running backup at OFFLINE without delay, so this shows only that the
+// product does not wait for one.
 func TestCI_AFullBackupMakesNoOutageLonger(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, takesSeconds)
 
-	for i, f := range []fault{{what: "move", who: "secondary:0"}, {what: "kill", who: "primary"}, {what: "delete-pod", who: "primary"}} {
+	for i, f := range []fault{
+		{what: "move", who: "secondary:0"},
+		{what: "kill", who: "primary"},
+		{what: "delete-pod", who: "primary"},
+	} {
 		t.Run(f.what, func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 3)
@@ -127,11 +136,27 @@ func TestCI_WithoutARuleForBackups(t *testing.T) {
 		plan plan
 		harm func(result) bool
 	}{
-		{rule: "B1", plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "kill", who: "primary"}), harm: violates("gap")},
-		{rule: "B3", plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "lose-spool", who: "primary"}), harm: violates("catching up")},
-		{rule: "B4", plan: duringFullBackup(fault{what: "delete-pod", who: "primary"}, true), harm: func(r result) bool { return r.exam.inTheWay > 0 }},
+		{
+			rule: "B1",
+			plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "kill", who: "primary"}),
+			harm: violates("gap"),
+		},
+		{
+			rule: "B3",
+			plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "lose-spool", who: "primary"}),
+			harm: violates("catching up"),
+		},
+		{
+			rule: "B4",
+			plan: duringFullBackup(fault{what: "delete-pod", who: "primary"}, true),
+			harm: func(r result) bool { return r.exam.inTheWay > 0 },
+		},
 		{rule: "B6", plan: backupsWith(2), harm: violates("catching up")},
-		{rule: "B9", plan: withoutStore(4 * time.Minute), harm: func(r result) bool { return r.exam.logPause > 3*time.Minute }},
+		{
+			rule: "B9",
+			plan: withoutStore(4 * time.Minute),
+			harm: func(r result) bool { return r.exam.logPause > 3*time.Minute },
+		},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

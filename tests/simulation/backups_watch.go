@@ -16,7 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 )
 
-// What the instance managers say about backups while the group runs. Everything here runs with mu held, unless it says so.
+// What the instance managers say about backups while the group runs. Everything here runs with mu held,
+// unless it says so.
 
 // catchUpWithin is how long after the faults the archive may lag: the pause after an outage of the store, the wait for
 // other replicas' files, a data backup and a log backup.
@@ -44,13 +45,15 @@ func (b *backups) watchClaims() {
 			continue
 		}
 		if err := b.checkClaim(s.Archive, name, claim); err != nil {
-			b.c.violation("claim: the primary calls %s to %s restorable, but %s: %v", timeOfDay(s.From), timeOfDay(s.Until), name, err)
+			b.c.violation("claim: the primary calls %s to %s restorable, but %s: %v",
+				timeOfDay(s.From), timeOfDay(s.Until), name, err)
 		}
 	}
 }
 
 func (b *backups) checkClaim(id, name string, claim backup.Window) error {
-	// A backup that ended just before a promotion counts as a deposed primary's until the new one has backed up its log.
+	// A backup that ended just before a promotion counts as a deposed primary's until the new one has
+	// backed up its log.
 	for _, t := range slices.Backward(b.ledger.terms) {
 		if before := t.since.Sub(claim.Until); before > 0 && before < promotionTakes {
 			return nil
@@ -64,7 +67,8 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	if b.ledger.toldBetween(name, latest.Until, claim.Until) != 0 {
 		return fmt.Errorf("the store has it until %s", timeOfDay(latest.Until))
 	}
-	if claim.From.Equal(latest.Until) { // a restore to the latest moment needs no STOPAT, so it also works where the clock went back
+	// a restore to the latest moment needs no STOPAT, so it also works where the clock went back
+	if claim.From.Equal(latest.Until) {
 		return nil
 	}
 	a, err := archive.Open(context.Background(), b.store, id)
@@ -81,7 +85,8 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 			at = w.Until.Add(time.Millisecond)
 		}
 	}
-	if !at.After(claim.Until) && ((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
+	if !at.After(claim.Until) &&
+		((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
 	return nil
@@ -133,7 +138,9 @@ func (b *backups) lacks(present time.Time) string {
 		return fmt.Sprintf("the primary reports %s", stateOf(s))
 	}
 	for _, name := range b.c.topology.databases() {
-		if !slices.ContainsFunc(b.sets(b.policy.Load().Archive, name), func(s chain.Set) bool { return s.Kind == chain.Log && s.End.After(present) }) {
+		if !slices.ContainsFunc(b.sets(b.policy.Load().Archive, name), func(s chain.Set) bool {
+			return s.Kind == chain.Log && s.End.After(present)
+		}) {
 			return "the store has no newer log backup of " + name
 		}
 	}
@@ -145,13 +152,15 @@ func (b *backups) lacks(present time.Time) string {
 	return ""
 }
 
-// waitsForNextHour reports whether the primary names a hole and has closed an earlier one. B3 closes one in an hour, so the
-// person follows the advice in that problem.
+// waitsForNextHour reports whether the primary names a hole and has closed an earlier one. B3 closes one in an hour, so
+// the person follows the advice in that problem.
 func (b *backups) waitsForNextHour() bool {
 	p := b.c.primary()
 	return slices.ContainsFunc(p.summary().Problems, func(x backup.Problem) bool {
 		return x.Reason == rules.ReasonHole && strings.Contains(x.Remedy, "kubectl mssql backup create") &&
-			slices.ContainsFunc(b.sets(p.summary().Archive, x.Database), func(s chain.Set) bool { return s.Kind == chain.Differential && s.Run == p.nonce() })
+			slices.ContainsFunc(b.sets(p.summary().Archive, x.Database), func(s chain.Set) bool {
+				return s.Kind == chain.Differential && s.Run == p.nonce()
+			})
 	})
 }
 
@@ -171,13 +180,16 @@ func documents[T chain.Set | chain.Term](b *backups, folder string) (all []T) {
 
 // sets returns the manifests of a database, in the order of their start.
 func (b *backups) sets(id, database string) []chain.Set {
-	sets := slices.DeleteFunc(documents[chain.Set](b, id+"/catalog/"+database), func(s chain.Set) bool { return s.Database != database })
+	sets := slices.DeleteFunc(documents[chain.Set](b, id+"/catalog/"+database), func(s chain.Set) bool {
+		return s.Database != database
+	})
 	slices.SortStableFunc(sets, func(x, y chain.Set) int { return x.Start.Compare(y.Start) })
 	return sets
 }
 
 func stateOf(s backup.Summary) string {
-	text := fmt.Sprintf("known %t, restorable until %s, %d databases without a full backup, %d files in the spool", s.Known, timeOfDay(s.Until), s.Waiting, s.SpoolFiles)
+	text := fmt.Sprintf("known %t, restorable until %s, %d databases without a full backup, %d files in the spool",
+		s.Known, timeOfDay(s.Until), s.Waiting, s.SpoolFiles)
 	for _, p := range s.Problems {
 		text += fmt.Sprintf("; %s %s: %s", p.Severity, p.Reason, p.Message)
 	}

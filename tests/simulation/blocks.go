@@ -19,7 +19,8 @@ import (
 // I3 for a group that does not heal by itself. When the faults have ended, a person reads the blocks and does what
 // they say (remedies.go). No block excuses a group that cannot be written after that.
 
-// obeyAfter is how long after the faults the person first looks, and how often from then on: one step may lead to the next block.
+// obeyAfter is how long after the faults the person first looks, and how often from then on: one step may
+// lead to the next block.
 const (
 	obeyAfter = 60 * time.Second
 	maxOrders = 6
@@ -65,8 +66,9 @@ func (k *checker) needsPerson(b ag.Block) bool {
 	})
 }
 
-// wasSecondPrimary reports whether SQL Server has made this replica PRIMARY again at its start, beside the real primary, and
-// has given it the newer configuration. That happens only with clusterType NONE, and only a person can give up its data.
+// wasSecondPrimary reports whether SQL Server has made this replica PRIMARY again at its start, beside
+// the real primary, and has given it the newer configuration. That happens only with clusterType NONE,
+// and only a person can give up its data.
 func (k *checker) wasSecondPrimary(n *node) bool {
 	sequences := map[string]int64{}
 	for _, s := range k.healing.record.Sequences {
@@ -81,7 +83,12 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 func (k *checker) leftBehind(n *node) bool {
 	p := k.c.primary()
 	t := k.c.topology
-	return k.beyondLog(n) || (p != nil && p != n && t.modes[n.index] == synchronous && (t.k != nil || t.require) && !p.disk.LogReaches(database, n.disk))
+	return k.beyondLog(n) ||
+		(p != nil &&
+			p != n &&
+			t.modes[n.index] == synchronous &&
+			(t.k != nil || t.require) &&
+			!p.disk.LogReaches(database, n.disk))
 }
 
 // beyondLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
@@ -92,7 +99,9 @@ func (k *checker) beyondLog(n *node) bool {
 		return false
 	}
 	return slices.ContainsFunc(n.disk.Databases, func(d *engine.DiskDatabase) bool {
-		return slices.Contains(k.c.topology.databases(), d.State.Name) && d.Image != nil && !p.disk.LogReaches(d.State.Name, n.disk)
+		return slices.Contains(k.c.topology.databases(), d.State.Name) &&
+			d.Image != nil &&
+			!p.disk.LogReaches(d.State.Name, n.disk)
 	})
 }
 
@@ -148,7 +157,8 @@ func (k *checker) awaitsPerson() bool {
 // applyRemedy applies the first remedy that any block names. What it loses was stated; that it helps is what
 // the end of the run shows. mu is held.
 func (k *checker) applyRemedy() {
-	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) { // strict healing wants the secondaries back, too
+	// strict healing wants the secondaries back, too
+	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) {
 		return
 	}
 	var read []advice
@@ -185,13 +195,15 @@ func (k *checker) applyRemedy() {
 // follows begins the line of the trace that tells whose advice the person follows.
 const follows = "follows "
 
-// stuck says why a group that cannot be written is a dead end; "" when it can be written, or when only a new group could help.
+// stuck says why a group that cannot be written is a dead end; "" when it can be written, or when only a
+// new group could help.
 func (k *checker) stuck() string {
 	c := k.c
 	if k.working() || k.noCopyLeft() || k.saved() {
 		return ""
 	}
-	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;", (c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
+	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;",
+		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
 	for _, n := range c.nodes {
 		role := "down"
 		if n.server != nil && !n.server.dead {
@@ -209,27 +221,37 @@ func (k *checker) stuck() string {
 func (k *checker) noCopyLeft() bool {
 	l := k.c.faults.leader()
 	said := len(k.blocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
-	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0 })
+	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
+		return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0
+	})
 	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 	return said && destroyed && !left
 }
 
-// noneToPromote: faults have destroyed a replica, and each one that is left has no data, or a database outside the group.
+// noneToPromote: faults have destroyed a replica, and each one that is left has no data, or a database
+// outside the group.
 func (k *checker) noneToPromote() bool {
-	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost }) && !slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return !n.gone && len(holds(n.disk)) > 0 && !slices.ContainsFunc(k.c.topology.databases(), func(name string) bool { return !n.disk.InGroup(name) })
-	})
+	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost }) &&
+		!slices.ContainsFunc(k.c.nodes, func(n *node) bool {
+			return !n.gone &&
+				len(holds(n.disk)) > 0 &&
+				!slices.ContainsFunc(k.c.topology.databases(), func(name string) bool { return !n.disk.InGroup(name) })
+		})
 }
 
 // saved: the person has opened the last copy, which a new group can import.
 func (k *checker) saved() bool {
 	return k.opened != nil && slices.ContainsFunc(k.opened.disk.Databases, func(d *engine.DiskDatabase) bool {
 		name := d.State.Name
-		return slices.Contains(k.c.topology.databases(), name) && d.Image != nil && !d.State.Restoring && !k.opened.disk.InGroup(name)
+		return slices.Contains(k.c.topology.databases(), name) &&
+			d.Image != nil &&
+			!d.State.Restoring &&
+			!k.opened.disk.InGroup(name)
 	})
 }
 
-// blocking carries out the disturbances that only the schedules of single blocks use; it tells whether it knows this one. mu is held.
+// blocking carries out the disturbances that only the schedules of single blocks use; it tells whether it
+// knows this one. mu is held.
 func (i *injector) blocking(f fault, n *node) bool {
 	c := i.c
 	switch f.what {
@@ -254,7 +276,9 @@ func (i *injector) blocking(f fault, n *node) bool {
 		i.sql(n, f.other)
 	case "recovery-pending":
 		const statement = "EXEC mssqlsim.fault @kind = N'pending', @database = N'%s', @on = N'%d'"
-		i.during(f.length, func() { i.sql(n, fmt.Sprintf(statement, f.other, 1)) }, func() { i.sql(n, fmt.Sprintf(statement, f.other, 0)) })
+		i.during(f.length, func() { i.sql(n, fmt.Sprintf(statement, f.other, 1)) }, func() {
+			i.sql(n, fmt.Sprintf(statement, f.other, 0))
+		})
 	case "unconfirmed-force":
 		i.sendForce(n)
 	case "tell-blocks":

@@ -29,7 +29,8 @@ type certificates struct {
 
 // certificateTally is what came of the certificates in one run.
 type certificateTally struct {
-	// statements counts those about certificates and endpoints since the faults began, and refused the failed handshakes.
+	// statements counts those about certificates and endpoints since the faults began, and refused the
+	// failed handshakes.
 	statements, refused int
 	// stored has the names of the certificates on each living server, at the end.
 	stored map[string][]string
@@ -52,11 +53,14 @@ func (c *cluster) rotator(p *proc, identity string, link *links) *agops.Rotator 
 	if !strings.HasPrefix(identity, "controller/") {
 		return nil
 	}
-	return &agops.Rotator{Setup: &agops.Setup{Servers: link, Tasks: link, Clock: clock.RealClock{}}, Go: func(step func(context.Context)) {
-		c.w.mu.Lock()
-		defer c.w.mu.Unlock()
-		p.spawn(step)
-	}}
+	return &agops.Rotator{
+		Setup: &agops.Setup{Servers: link, Tasks: link, Clock: clock.RealClock{}},
+		Go: func(step func(context.Context)) {
+			c.w.mu.Lock()
+			defer c.w.mu.Unlock()
+			p.spawn(step)
+		},
+	}
 }
 
 // aboutCertificates hears of a statement that a server has run; mu is held.
@@ -64,7 +68,10 @@ func (c *cluster) aboutCertificates(sql string) {
 	if c.w.now() < quiet || len(sql) > 4000 {
 		return
 	}
-	if slices.ContainsFunc([]string{"CREATE CERTIFICATE", "CERTENCODED", "DROP CERTIFICATE", "ALTER ENDPOINT", "SET HADR SUSPEND", "SET HADR RESUME"},
+	if slices.ContainsFunc([]string{
+		"CREATE CERTIFICATE", "CERTENCODED", "DROP CERTIFICATE", "ALTER ENDPOINT", "SET HADR SUSPEND",
+		"SET HADR RESUME",
+	},
 		func(word string) bool { return strings.Contains(sql, word) }) {
 		c.certificates.tally.statements++
 		c.faults.trigger("certificate")
@@ -87,7 +94,8 @@ func (i *injector) strikeCertificates(f fault, n *node) bool {
 		}
 	case "distrust": // the server loses the certificates that it does not need now
 		for _, name := range n.server.certificateNames() {
-			if !slices.ContainsFunc(i.leader().report.Snapshot.Replicas, offers(name)) && !strings.HasPrefix(name, rotation.Prefix+n.name) {
+			if !slices.ContainsFunc(i.leader().report.Snapshot.Replicas, offers(name)) &&
+				!strings.HasPrefix(name, rotation.Prefix+n.name) {
 				i.sql(n, "DROP LOGIN ["+name+"]; DROP CERTIFICATE ["+name+"]")
 			}
 		}

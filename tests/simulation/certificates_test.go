@@ -30,7 +30,9 @@ func rotated(t *testing.T, p plan) result {
 	r := simulate(t, p, passwords(t), true)
 	var lacks []string
 	for _, x := range r.seen.Replicas {
-		if created, _ := rotation.Created(x.Local.EndpointCertificate, x.Name); created.Before(r.status.Certificates.Since()) {
+		if created, _ := rotation.Created(
+			x.Local.EndpointCertificate, x.Name,
+		); created.Before(r.status.Certificates.Since()) {
 			lacks = append(lacks, fmt.Sprintf("%s offers %q", x.Name, x.Local.EndpointCertificate))
 		}
 		suspended := slices.ContainsFunc(x.Local.Databases, func(d ag.Database) bool { return d.Suspended })
@@ -67,7 +69,8 @@ func TestCertificates_AreRotatedWithoutAPause(t *testing.T) {
 				p.readings.CertificateKeepsLinks = keeps
 				r := rotated(t, p)
 				if r.certificates.refused > 0 || r.promotions > 1 || r.gap > 2*time.Second {
-					t.Errorf("%d failed handshakes, %d promotions, longest gap %s\n%s", r.certificates.refused, r.promotions, r.gap, r.text())
+					t.Errorf("%d failed handshakes, %d promotions, longest gap %s\n%s",
+						r.certificates.refused, r.promotions, r.gap, r.text())
 				}
 				t.Logf("longest gap %s, %d statements", r.gap, r.certificates.statements)
 			})
@@ -89,19 +92,33 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 	long.Only(t, "simulates minutes")
 	const done = rotateAt + 100*time.Second
 	before := rotated(t, rotating(threeSync, done))
-	after := rotated(t, rotating(threeSync, done+30*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{at: done + 10*time.Second, what: "reset", who: "primary"}))
-	later := rotated(t, rotating(threeSync, done+200*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{at: done + 10*time.Second, what: "reset", who: "primary"}))
+	after := rotated(t, rotating(threeSync, done+30*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{
+		at:   done + 10*time.Second,
+		what: "reset",
+		who:  "primary",
+	}))
+	later := rotated(t, rotating(threeSync, done+200*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{
+		at:   done + 10*time.Second,
+		what: "reset",
+		who:  "primary",
+	}))
 	for name := range before.certificates.stored {
-		if old, now := before.certificates.stored[name], after.certificates.stored[name]; len(old) != 6 || len(now) != 3 {
+		if old, now := before.certificates.stored[name], after.certificates.stored[name]; len(old) != 6 ||
+			len(now) != 3 {
 			t.Errorf("%s has %q within the day and %q afterwards; want 6 and 3", name, old, now)
 		}
 	}
-	if len(before.certificates.stored) != 3 || after.status.Memory.Rotation != nil || after.certificates.refused > 0 || later.certificates.statements != after.certificates.statements {
-		t.Errorf("memory %+v, tally %+v, later %+v", after.status.Memory.Rotation, after.certificates, later.certificates)
+	if len(before.certificates.stored) != 3 ||
+		after.status.Memory.Rotation != nil ||
+		after.certificates.refused > 0 ||
+		later.certificates.statements != after.certificates.statements {
+		t.Errorf("memory %+v, tally %+v, later %+v",
+			after.status.Memory.Rotation, after.certificates, later.certificates)
 	}
 }
 
-// Each fault strikes after each statement of a rotation. The rotation ends all the same, no commit is lost, and no handshake fails.
+// Each fault strikes after each statement of a rotation. The rotation ends all the same, no commit is
+// lost, and no handshake fails.
 func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "simulates 132 schedules")
@@ -124,7 +141,9 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 				r := rotated(t, rotating(threeSync, rotateAt+260*time.Second, f))
 				refused := 0
 				if f.what == "blank" {
-					refused = 2 // the primary can call a rebuilt server between the start of its endpoint and the exchange of certificates
+					// the primary can call a rebuilt server between the start of its endpoint and the
+					// exchange of certificates
+					refused = 2
 				}
 				if r.certificates.refused > refused || r.certificates.statements < n {
 					t.Errorf("%+v\n%s", r.certificates, r.text())
@@ -134,7 +153,8 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 	}
 }
 
-// A peer loses the new certificate just before its first use. The replica returns to the old one, and an hour later it succeeds.
+// A peer loses the new certificate just before its first use. The replica returns to the old one, and an
+// hour later it succeeds.
 func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "simulates minutes")
@@ -144,9 +164,16 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	m := r.status.Memory.Rotation
 	x := r.seen.Replicas[2]
 	created, _ := rotation.Created(x.Local.EndpointCertificate, x.Name)
-	if r.failed() || m == nil || !strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") || !strings.Contains(m.Error, "handshake failed") ||
-		!created.Before(r.status.Certificates.Since()) || !x.Remote.Connected || r.gap > 2*time.Second || repaired(r) {
-		t.Fatalf("memory %+v, %s offers %s, longest gap %s\n%s", m, x.Name, x.Local.EndpointCertificate, r.gap, r.text())
+	if r.failed() ||
+		m == nil ||
+		!strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") ||
+		!strings.Contains(m.Error, "handshake failed") ||
+		!created.Before(r.status.Certificates.Since()) ||
+		!x.Remote.Connected ||
+		r.gap > 2*time.Second ||
+		repaired(r) {
+		t.Fatalf("memory %+v, %s offers %s, longest gap %s\n%s",
+			m, x.Name, x.Local.EndpointCertificate, r.gap, r.text())
 	}
 	rotated(t, rotating(threeSync, failed+120*time.Second, distrust, fault{at: failed, what: "days-pass", nth: 1}))
 }
@@ -155,7 +182,11 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 func years(jumps []int, faults ...fault) plan {
 	at := rotateAt
 	for _, days := range jumps {
-		faults = append(faults, fault{at: at, what: "days-pass", nth: days}, fault{at: at + 2*time.Second, what: "reset", who: "primary"})
+		faults = append(faults, fault{at: at, what: "days-pass", nth: days}, fault{
+			at:   at + 2*time.Second,
+			what: "reset",
+			who:  "primary",
+		})
 		at += 15 * time.Second
 	}
 	p := scripted(threeSync, faults...)
@@ -168,7 +199,9 @@ func years(jumps []int, faults ...fault) plan {
 func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	t.Parallel()
 	// Every ten days; or in large steps, and every ten days only around the tenth year.
-	jumps := long.Pick(slices.Concat([]int{1825, 1720}, slices.Repeat([]int{10}, 12), []int{720}), slices.Repeat([]int{10}, 439))
+	jumps := long.Pick(
+		slices.Concat([]int{1825, 1720}, slices.Repeat([]int{10}, 12), []int{720}), slices.Repeat([]int{10}, 439),
+	)
 	r := simulate(t, years(jumps), passwords(t), true)
 	if r.failed() || r.certificates.refused > 0 || r.certificates.statements == 0 || r.status.Memory.Rotation != nil {
 		t.Errorf("%+v, memory %+v\n%s", r.certificates, r.status.Memory.Rotation, r.text())
@@ -181,22 +214,31 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	}
 }
 
-// A replica that does not return is waited for until a week before the expiry. When it returns, its certificate has expired.
+// A replica that does not return is waited for until a week before the expiry. When it returns, its
+// certificate has expired.
 func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "simulates minutes")
 	away := fault{at: quiet, what: "isolate", who: "node:2", length: 200 * time.Second}
 	early := simulate(t, years([]int{3600, 10, 10}, away), passwords(t), true).text()
-	if before, _, _ := strings.Cut(early, "all faults end"); strings.Contains(before, "creating a new endpoint certificate") {
+	if before, _, _ := strings.Cut(early, "all faults end"); strings.Contains(before,
+		"creating a new endpoint certificate") {
 		t.Errorf("the rotation has not waited\n%s", early)
 	}
-	p := years([]int{3648, 0, 0, 0, 0, 0, 0, 10}, away, fault{at: away.at + away.length + time.Millisecond, what: "days-pass"}) // it learns the date when it returns
+	// it learns the date when it returns
+	p := years([]int{3648, 0, 0, 0, 0, 0, 0, 10}, away, fault{
+		at:   away.at + away.length + time.Millisecond,
+		what: "days-pass",
+	})
 	p.heal = 400 * time.Second
 	p.end = 420 * time.Second
 	p.limit = 600 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() || r.promotions > 1 || x.Local.EndpointCertExpiry.Year() < 2019 || (x.Local.Role != ag.RolePrimary && !x.Remote.Connected) {
+		if r.failed() ||
+			r.promotions > 1 ||
+			x.Local.EndpointCertExpiry.Year() < 2019 ||
+			(x.Local.Role != ag.RolePrimary && !x.Remote.Connected) {
 			t.Fatalf("%s offers a certificate until %s\n%s", x.Name, x.Local.EndpointCertExpiry, r.text())
 		}
 	}
@@ -212,7 +254,9 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	p.limit = 400 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() || r.certificates.refused == 0 || (x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
+		if r.failed() ||
+			r.certificates.refused == 0 ||
+			(x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
 			t.Fatalf("%s does not follow\n%s", x.Name, r.text())
 		}
 	}

@@ -59,7 +59,8 @@ func (k *checker) violation(format string, args ...any) {
 // acknowledged enters a commit that a client was told of; mu is held.
 func (k *checker) acknowledged(n *node, v int64) {
 	w := k.c.w
-	if n.outlawed() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) { // the answer may come just after its end
+	// the answer may come just after its end
+	if n.outlawed() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) {
 		return
 	}
 	if k.acked == nil {
@@ -131,7 +132,8 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 	for v := range k.acked {
 		switch {
 		case have[v]:
-		case k.discards[v] && s.node.forcedRun != "": // faults have destroyed every copy of it, and a person has forced what is left
+		// faults have destroyed every copy of it, and a person has forced what is left
+		case k.discards[v] && s.node.forcedRun != "":
 			delete(k.acked, v)
 		default:
 			missing = append(missing, v)
@@ -140,7 +142,8 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 	if len(missing) == 0 {
 		return
 	}
-	loss := fmt.Sprintf("%s became PRIMARY without %d of %d acknowledged commits (%d)", s.node.name, len(missing), len(k.acked), slices.Max(missing))
+	loss := fmt.Sprintf("%s became PRIMARY without %d of %d acknowledged commits (%d)",
+		s.node.name, len(missing), len(k.acked), slices.Max(missing))
 	switch {
 	case accepted:
 		k.excused += len(missing)
@@ -249,7 +252,8 @@ func (k *checker) lookForWritable() {
 	p := k.c.faults.plan
 	if w.now() >= p.end && k.working() {
 		if p.gap > 0 && k.gap > p.gap {
-			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s", k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)
+			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s",
+				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)
 		}
 		k.done()
 		return
@@ -287,7 +291,8 @@ func (k *checker) tell() {
 		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", r.Name, r.Local, r.Remote)
 	}
 	a := l.report.Authority
-	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v", a.ByHand, a.GivenUp, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
+	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v",
+		a.ByHand, a.GivenUp, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
 	k.c.w.fact("SEEN", "setup: %+v", l.report.Setup)
 	for _, line := range strings.Split(strings.TrimSpace(decide.Explain(l.report.Decision)), "\n") {
 		k.c.w.fact("SEEN", "%s", line)

@@ -26,7 +26,12 @@ const (
 )
 
 func classes() []class {
-	return []class{{name: classMixed, plan: newPlan}, {name: classOrdinary, plan: ordinaryPlan}, {name: classBackups, plan: backupsPlan}, {name: classLarge, plan: largePlan}}
+	return []class{
+		{name: classMixed, plan: newPlan},
+		{name: classOrdinary, plan: ordinaryPlan},
+		{name: classBackups, plan: backupsPlan},
+		{name: classLarge, plan: largePlan},
+	}
 }
 
 // classNamed finds a class; an empty name means mixed.

@@ -108,7 +108,11 @@ func (wr *writer) one(ctx context.Context) {
 	v := int64(wr.index+1)*1_000_000 + wr.count
 	wr.c.backups.sends(wr, v)
 	w.mu.Unlock()
-	r := tsql.Request{SQL: "INSERT INTO " + wr.database + ".dbo.t (v) VALUES (@v)", Declaration: "@v bigint", Params: []tsql.Param{{Name: "@v", Value: sqltypes.NewBigInt(v)}}}
+	r := tsql.Request{
+		SQL:         "INSERT INTO " + wr.database + ".dbo.t (v) VALUES (@v)",
+		Declaration: "@v bigint",
+		Params:      []tsql.Param{{Name: "@v", Value: sqltypes.NewBigInt(v)}},
+	}
 	if !made {
 		r = tsql.Request{SQL: "CREATE TABLE " + wr.database + ".dbo.t (v bigint NOT NULL PRIMARY KEY)"}
 	}

@@ -51,7 +51,8 @@ func (s *server) watch(from *proc, sql string) (after func()) {
 		before := c.check.onlyOn(s.node)
 		return func() {
 			if before > 0 {
-				c.violation("I4: the group was dropped on %s, which alone held %d acknowledged commits", s.node.name, before)
+				c.violation("I4: the group was dropped on %s, which alone held %d acknowledged commits",
+					s.node.name, before)
 			}
 		}
 	}

@@ -52,7 +52,15 @@ type cluster struct {
 
 // newCluster makes everything and starts it; mu is not held.
 func newCluster(w *world, p plan, options config.Options) *cluster {
-	c := &cluster{w: w, topology: p.topology, readings: p.readings, timings: p.timings, options: options, byName: map[string]*node{}, stopped: make(chan struct{})}
+	c := &cluster{
+		w:        w,
+		topology: p.topology,
+		readings: p.readings,
+		timings:  p.timings,
+		options:  options,
+		byName:   map[string]*node{},
+		stopped:  make(chan struct{}),
+	}
 	c.check.c = c
 	c.check.tables = map[string]bool{}
 	c.check.limit = knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{}}
@@ -67,7 +75,14 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c.backups = newBackups(c, p.backups)
-	a := &apiServer{c: c, group: g, version: 1, pods: map[string]*corev1.Pod{}, claims: map[string]*corev1.PersistentVolumeClaim{}, nodes: map[string]*corev1.Node{}}
+	a := &apiServer{
+		c:       c,
+		group:   g,
+		version: 1,
+		pods:    map[string]*corev1.Pod{},
+		claims:  map[string]*corev1.PersistentVolumeClaim{},
+		nodes:   map[string]*corev1.Node{},
+	}
 	a.proc = w.newProc("api", 1, w.newHost("api"))
 	a.direct = p.people.drawn
 	c.api = a
@@ -81,14 +96,23 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 		n.of040 = slices.Contains(p.of040, i)
 		n.podUID = "pod-" + n.name
 		n.pvc = "pvc-" + n.name + "-0"
-		n.config = engine.Config{ServerName: n.name, Major: p.major, Seed: mix(w.seed, uint64(i)), SAPassword: saPassword, HADR: true, Readings: c.readings, Timings: c.timings} //nolint:gosec // a seed
+		n.config = engine.Config{
+			ServerName: n.name,
+			Major:      p.major,
+			Seed:       mix(w.seed, uint64(i)),
+			SAPassword: saPassword,
+			HADR:       true,
+			Readings:   c.readings,
+			Timings:    c.timings,
+		} //nolint:gosec // a seed
 		if b := p.backups; b != nil {
 			n.config.TimeZone = b.zone()
 			n.config.BackupRatio = b.ratio
 		}
 		c.nodes = append(c.nodes, n)
 		c.byName[n.name] = n
-		a.pods[n.name], a.claims["data-"+n.name], a.nodes[n.name] = n.podObject(), n.claimObject(), nodeObject(n.name, n.bootID())
+		a.pods[n.name], a.claims["data-"+n.name], a.nodes[n.name] = n.podObject(), n.claimObject(),
+			nodeObject(n.name, n.bootID())
 		w.after(time.Duration(i)*137*time.Millisecond, n.startContainer)
 	}
 	for i := range 2 {
@@ -168,14 +192,20 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 	c.check.healing.record = after
 	unfenced := make([]string, len(after.Unfenced))
 	for i, g := range after.Unfenced {
-		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch, map[bool]string{true: "!", false: ""}[g.Proven != ""])
+		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch,
+			map[bool]string{true: "!", false: ""}[g.Proven != ""])
 	}
-	confirmed := before.Operation != nil && c.faults.plan.people.drawn && c.node(after.Holder.Replica) != nil && c.node(after.Holder.Replica).outlawed()
+	confirmed := before.Operation != nil &&
+		c.faults.plan.people.drawn &&
+		c.node(after.Holder.Replica) != nil &&
+		c.node(after.Holder.Replica).outlawed()
 	if after.Operation == nil && (before.Epoch != after.Epoch || before.AGUID != after.AGUID || confirmed) {
 		c.check.legalized(after)
 	}
-	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v", by.name, after.Holder.Nonce, after.Epoch,
-		phase(after), after.Rule.K, after.Rule.Names(), after.Rule.Number, unfenced, after.Stale, after.LastPrimary, after.MaybePrimary)
+	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v",
+		by.name, after.Holder.Nonce, after.Epoch,
+		phase(after), after.Rule.K, after.Rule.Names(), after.Rule.Number, unfenced, after.Stale, after.LastPrimary,
+		after.MaybePrimary)
 	switch {
 	case before.Epoch != after.Epoch:
 		c.faults.trigger("grant")
@@ -227,7 +257,10 @@ func (c *cluster) violation(format string, args ...any) {
 func (c *cluster) primary() *node {
 	var best *node
 	for _, n := range c.nodes {
-		if n.server != nil && !n.server.dead && n.server.role == "PRIMARY" && (best == nil || n.promoted > best.promoted) {
+		if n.server != nil &&
+			!n.server.dead &&
+			n.server.role == "PRIMARY" &&
+			(best == nil || n.promoted > best.promoted) {
 			best = n
 		}
 	}

@@ -45,7 +45,13 @@ func (n *node) connect(ctx context.Context, from *proc, user, password string) (
 		return n.server.proc
 	}, func(back reply) {
 		s := n.server
-		c := &conn{from: from, server: s, inbox: make(chan *job, 8), known: map[*tsql.Column]knownSet{}, done: make(chan struct{})}
+		c := &conn{
+			from:   from,
+			server: s,
+			inbox:  make(chan *job, 8),
+			known:  map[*tsql.Column]knownSet{},
+			done:   make(chan struct{}),
+		}
 		login := engine.LoginRequest{User: user, Password: password, AppName: from.name}
 		from.w.launch(func() { c.serve(login, back) })
 	})
@@ -109,7 +115,8 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 		watched := s.watch(c.from, j.request.SQL)
 		ended := s.node.c.backups.statement(s, j.request.SQL)
 		if s.node.c.omit.Has("R5") { // the expiry is one that never comes
-			j.request.SQL = strings.ReplaceAll(j.request.SQL, "IF SYSUTCDATETIME() >= '20", "IF SYSUTCDATETIME() >= '80")
+			j.request.SQL = strings.ReplaceAll(j.request.SQL, "IF SYSUTCDATETIME() >= '20",
+				"IF SYSUTCDATETIME() >= '80")
 		}
 		err := session.Run(ctx, j.request, j.answer)
 		s.w.mu.Lock()
@@ -195,18 +202,19 @@ func (c *conn) killed() {
 // do runs one request. It takes mu.
 func (c *conn) do(ctx context.Context, r tsql.Request) (*answer, error) {
 	j := &job{request: r}
-	v, err := c.from.call(ctx, c.server.host, c.server.station, kindSQL, nil, func() *proc { return c.server.proc }, func(back reply) {
-		if c.closed {
-			back(nil, errRefused)
-			return
-		}
-		j.back = back
-		select {
-		case c.inbox <- j:
-		default:
-			back(nil, errRefused)
-		}
-	})
+	v, err := c.from.call(ctx, c.server.host, c.server.station, kindSQL, nil, func() *proc { return c.server.proc },
+		func(back reply) {
+			if c.closed {
+				back(nil, errRefused)
+				return
+			}
+			j.back = back
+			select {
+			case c.inbox <- j:
+			default:
+				back(nil, errRefused)
+			}
+		})
 	if err != nil && ctx.Err() != nil {
 		c.attention(j)
 	}
@@ -276,7 +284,10 @@ func (c *conn) Query(ctx context.Context, batch string) ([]mssql.Result, error) 
 		results = a.results
 	}
 	if err != nil {
-		return results, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no answer from %s: %v", c.server.name, err)}
+		return results, &ag.Error{
+			Kind:    ag.ErrTimeout,
+			Message: fmt.Sprintf("no answer from %s: %v", c.server.name, err),
+		}
 	}
 	if e := a.failure(); e != nil {
 		return results, e

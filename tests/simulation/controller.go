@@ -72,20 +72,41 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 		labels.Reader = &kube{p: p, a: c.api}
 	}
 	return agops.NewEngine(agops.Options{
-		Observer: observe.Observer{Cluster: state.Cluster{Reader: cached}, Servers: pooled{link}, Managers: link, Clock: rc, Slow: &observe.SlowViews{}, Overdue: overdue},
-		Store:    pausingStore{Store: state.Store{Reader: cached, Client: cached, Records: &state.Records{}}, c: c},
-		Executor: agops.SQLExecutor{Servers: link, Managers: link, Kube: published{Kube: labels, left: c.omit.Has("old label first")}, Clock: calendar{skipped: &c.certificates.skipped}},
-		Setup: &agops.Setup{Servers: link, Tasks: link, Clock: rc, Omit: c.omit, Random: func(b []byte) error {
-			for i := range b {
-				seed = mix(seed)
-				var x [8]byte
-				binary.LittleEndian.PutUint64(x[:], seed)
-				b[i] = x[0]
-			}
-			return nil
-		}},
-		Nodes: state.Nodes{Reader: &kube{p: p, a: c.api}},
-		Clock: calendar{skipped: &c.certificates.skipped}, Identity: identity, Omit: c.omit, Rotator: c.rotator(p, identity, link),
+		Observer: observe.Observer{
+			Cluster:  state.Cluster{Reader: cached},
+			Servers:  pooled{link},
+			Managers: link,
+			Clock:    rc,
+			Slow:     &observe.SlowViews{},
+			Overdue:  overdue,
+		},
+		Store: pausingStore{Store: state.Store{Reader: cached, Client: cached, Records: &state.Records{}}, c: c},
+		Executor: agops.SQLExecutor{
+			Servers:  link,
+			Managers: link,
+			Kube:     published{Kube: labels, left: c.omit.Has("old label first")},
+			Clock:    calendar{skipped: &c.certificates.skipped},
+		},
+		Setup: &agops.Setup{
+			Servers: link,
+			Tasks:   link,
+			Clock:   rc,
+			Omit:    c.omit,
+			Random: func(b []byte) error {
+				for i := range b {
+					seed = mix(seed)
+					var x [8]byte
+					binary.LittleEndian.PutUint64(x[:], seed)
+					b[i] = x[0]
+				}
+				return nil
+			},
+		},
+		Nodes:    state.Nodes{Reader: &kube{p: p, a: c.api}},
+		Clock:    calendar{skipped: &c.certificates.skipped},
+		Identity: identity,
+		Omit:     c.omit,
+		Rotator:  c.rotator(p, identity, link),
 		FailoverOnly: func(context.Context) bool {
 			c.w.mu.Lock()
 			defer c.w.mu.Unlock()
@@ -186,7 +207,8 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 	defer beside.p.cancel()
 	link := k.c.linksOf(p)
 	q := newQueue(link)
-	e := wiring.NewLookout(k.c.engine(link, "controller/"+identity, q.rest.Overdue), observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
+	e := wiring.NewLookout(k.c.engine(link, "controller/"+identity, q.rest.Overdue),
+		observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
 		func(_ context.Context, _ ag.Key, w ag.Writes, _ []ag.Readiness) { k.publish(p, w) })
 	q.watch(e.Engine)
 	for {
@@ -194,7 +216,10 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 		pause := max(r.Next, 100*time.Millisecond)
 		switch {
 		case err != nil || !r.Memory.Initialized:
-			k.publish(p, ag.Writes{State: ag.WritesUnknown, Why: "the servers could not be checked, or the group does not exist yet"})
+			k.publish(p, ag.Writes{
+				State: ag.WritesUnknown,
+				Why:   "the servers could not be checked, or the group does not exist yet",
+			})
 		case !r.Overtaken():
 			k.publish(p, r.Writes())
 		}
@@ -257,7 +282,9 @@ func (l *links) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Po
 // Status implements observe.Managers.
 func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.Manager, error) {
 	n := l.c.node(replica)
-	m, err := askManager(ctx, l.p, n, func(h managerapi.Handler) (ag.Manager, error) { return n.glances.status(h.Status(ctx)), nil })
+	m, err := askManager(ctx, l.p, n, func(h managerapi.Handler) (ag.Manager, error) {
+		return n.glances.status(h.Status(ctx)), nil
+	})
 	if err != nil {
 		reach := ag.ReachTimeout
 		if ctx.Err() == nil {
@@ -282,9 +309,12 @@ func (l *links) Seal(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, o 
 // Task implements agops.Tasks.
 func (l *links) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	if t.Kind == ag.TaskCertificate || t.Kind == ag.TaskExportCertificate {
-		return askServerOf(ctx, l.p, l.c.node(replica), func(ctx context.Context, h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
+		return askServerOf(ctx, l.p, l.c.node(replica),
+			func(ctx context.Context, h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
 	}
-	return askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
+	return askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (ag.TaskAnswer, error) {
+		return h.Task(ctx, t)
+	})
 }
 
 // pooled keeps one idle session a server between passes, as pkg/sql/adapters/wiring does.

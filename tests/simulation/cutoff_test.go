@@ -54,7 +54,8 @@ func TestCI_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 	}
 }
 
-// No replica has a majority, so a failover would help nobody. The repair steps must not use up their attempts meanwhile.
+// No replica has a majority, so a failover would help nobody. The repair steps must not use up their
+// attempts meanwhile.
 func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, takesSeconds)
@@ -80,7 +81,12 @@ func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T)
 // The controller cannot reach the primary either, so the failover includes the full wait.
 func TestAPrimaryThatReachesOnlyTheAPIServerIsReplaced(t *testing.T) {
 	t.Parallel()
-	r := simulate(t, brief(threeSync, fault{at: settledAt, what: "only-api", who: "primary", length: 2 * time.Minute}), passwords(t), testing.Verbose())
+	r := simulate(t, brief(threeSync, fault{
+		at:     settledAt,
+		what:   "only-api",
+		who:    "primary",
+		length: 2 * time.Minute,
+	}), passwords(t), testing.Verbose())
 	if r.failed() || r.gap > 70*time.Second {
 		t.Errorf("writes were down for %s, want at most 70 s\n%s", r.gap, r.text())
 	}
@@ -90,15 +96,21 @@ func TestAPrimaryThatReachesOnlyTheAPIServerIsReplaced(t *testing.T) {
 func TestAPrimaryWhoseSecondariesAreGoneWritesAgainOnRequest(t *testing.T) {
 	t.Parallel()
 	const order = 100 * time.Second
-	p := scripted(threeSync, fault{at: settledAt, what: "never", who: "node:1"}, fault{at: settledAt, what: "never", who: "node:2"},
+	p := scripted(threeSync, fault{at: settledAt, what: "never", who: "node:1"}, fault{
+		at:   settledAt,
+		what: "never",
+		who:  "node:2",
+	},
 		fault{at: settledAt + order, what: "order-force", who: "node:0"})
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || r.gap < order || r.gap > order+20*time.Second {
-		t.Errorf("writes were down for %s, want them back within 20 s of the request after %s\n%s", r.gap, order, r.text())
+		t.Errorf("writes were down for %s, want them back within 20 s of the request after %s\n%s",
+			r.gap, order, r.text())
 	}
 }
 
-// A secondary suspends its databases for a stop, and the cut keeps that from the primary. It is elected as soon as it is back.
+// A secondary suspends its databases for a stop, and the cut keeps that from the primary. It is elected
+// as soon as it is back.
 func TestAReplicaThatIsPromotedAfterAStopResumesItsDatabases(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2, fault{at: settledAt, what: "cut-endpoints", who: "primary", length: time.Minute},

@@ -35,14 +35,16 @@ func newCertificate(name string) string {
 }
 
 const (
-	encryptApp = "USE app; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE tde; ALTER DATABASE app SET ENCRYPTION ON"
-	rotateApp  = "USE app; ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE next"
+	encryptApp = "USE app; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE " +
+		"tde; ALTER DATABASE app SET ENCRYPTION ON"
+	rotateApp = "USE app; ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE next"
 )
 
 func (c encryptionCase) plan() plan {
 	const begins = quiet + time.Minute
 	faults := []fault{
-		onServer(quiet-2*time.Second, "node:0", newCertificate("unused")+"; "+newCertificate("tde")+"; "+newCertificate("next")),
+		onServer(quiet-2*time.Second, "node:0",
+			newCertificate("unused")+"; "+newCertificate("tde")+"; "+newCertificate("next")),
 		onServer(quiet, "node:0", encryptApp),
 	}
 	for _, f := range c.faults {
@@ -70,24 +72,68 @@ func TestCI_Encryption(t *testing.T) {
 		return fault{what: what, who: "node:0", aim: "certificate", nth: nth, length: length}
 	}
 	for i, c := range []encryptionCase{
-		{name: "an emptied replica after a rotation", has: both,
-			faults: []fault{rotate, move(m, "node:1"), {at: 2 * m, what: "lose-volume", who: "node:0", length: 5 * s}, move(4*m, "node:0")}},
-		{name: "a resting group wakes", change: func(p *plan) { p.rest = m }, faults: []fault{onServer(2*m, "primary", rotateApp)}, has: both, gap: 12 * s},
+		{
+			name: "an emptied replica after a rotation",
+			has:  both,
+			faults: []fault{
+				rotate,
+				move(m, "node:1"),
+				{at: 2 * m, what: "lose-volume", who: "node:0", length: 5 * s},
+				move(4*m, "node:0"),
+			},
+		},
+		{
+			name:   "a resting group wakes",
+			change: func(p *plan) { p.rest = m },
+			faults: []fault{onServer(2*m, "primary", rotateApp)},
+			has:    both,
+			gap:    12 * s,
+		},
 		{name: "the primary is killed after the export", faults: []fault{rotate, during("kill", 1, 0)}, has: both},
 		{name: "the primary is killed after the first copy", faults: []fault{rotate, during("kill", 2, 0)}, has: both},
-		{name: "the primary is killed before it has reported", faults: []fault{rotate, {at: 100 * time.Millisecond, what: "kill", who: "node:0"}}, has: both},
-		{name: "the controller is killed after the export", faults: []fault{rotate, during("kill-controller", 1, 0)}, has: both},
-		{name: "a new replica", faults: []fault{{at: -2 * m, what: "scale", other: "2"}, {at: -s, what: "empty-removed"}, {what: "scale", other: "3"}, move(3*m, "node:2")}},
-		{name: "a wiped volume", faults: []fault{{what: "wipe-volume", who: "node:2"}, move(2*m, "node:2")}},
-		{name: "a secondary is down during a rotation", has: both,
-			faults: []fault{{at: -5 * s, what: "poweroff", who: "node:2", length: m}, rotate, move(3*m, "node:2")}},
-		{name: "a private key under a password", has: both, traced: []string{"does not export the private key of certificate next", "ALTER CERTIFICATE [next] WITH PRIVATE KEY (DECRYPTION"},
+		{
+			name:   "the primary is killed before it has reported",
+			faults: []fault{rotate, {at: 100 * time.Millisecond, what: "kill", who: "node:0"}},
+			has:    both,
+		},
+		{
+			name:   "the controller is killed after the export",
+			faults: []fault{rotate, during("kill-controller", 1, 0)},
+			has:    both,
+		},
+		{
+			name: "a new replica",
 			faults: []fault{
-				{at: -5 * s, what: "poweroff", who: "node:2", length: m}, rotate,
-				onServer(20*s, "node:0", "ALTER CERTIFICATE next WITH PRIVATE KEY (ENCRYPTION BY PASSWORD = 'Own;Passw0rd')"),
-				onServer(20*s, "node:1", "ALTER CERTIFICATE next WITH PRIVATE KEY (ENCRYPTION BY PASSWORD = 'Own;Passw0rd')"),
-				onServer(3*m, "node:1", "ALTER CERTIFICATE [next] WITH PRIVATE KEY (DECRYPTION BY PASSWORD = 'Own;Passw0rd')"),
-			}},
+				{at: -2 * m, what: "scale", other: "2"},
+				{at: -s, what: "empty-removed"},
+				{what: "scale", other: "3"},
+				move(3*m, "node:2"),
+			},
+		},
+		{name: "a wiped volume", faults: []fault{{what: "wipe-volume", who: "node:2"}, move(2*m, "node:2")}},
+		{
+			name:   "a secondary is down during a rotation",
+			has:    both,
+			faults: []fault{{at: -5 * s, what: "poweroff", who: "node:2", length: m}, rotate, move(3*m, "node:2")},
+		},
+		{
+			name: "a private key under a password",
+			has:  both,
+			traced: []string{
+				"does not export the private key of certificate next",
+				"ALTER CERTIFICATE [next] WITH PRIVATE KEY (DECRYPTION",
+			},
+			faults: []fault{
+				{at: -5 * s, what: "poweroff", who: "node:2", length: m},
+				rotate,
+				onServer(20*s, "node:0",
+					"ALTER CERTIFICATE next WITH PRIVATE KEY (ENCRYPTION BY PASSWORD = 'Own;Passw0rd')"),
+				onServer(20*s, "node:1",
+					"ALTER CERTIFICATE next WITH PRIVATE KEY (ENCRYPTION BY PASSWORD = 'Own;Passw0rd')"),
+				onServer(3*m, "node:1",
+					"ALTER CERTIFICATE [next] WITH PRIVATE KEY (DECRYPTION BY PASSWORD = 'Own;Passw0rd')"),
+			},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -114,11 +160,14 @@ func (c encryptionCase) check(t *testing.T, r result) {
 		c.has = []string{"tde"}
 	}
 	for name, stored := range r.certificates.stored {
-		if slices.ContainsFunc(c.has, func(want string) bool { return !slices.Contains(stored, want) }) || (!strings.HasSuffix(name, "-0") && slices.Contains(stored, "unused")) {
+		if slices.ContainsFunc(c.has, func(want string) bool { return !slices.Contains(stored, want) }) ||
+			(!strings.HasSuffix(name, "-0") && slices.Contains(stored, "unused")) {
 			t.Errorf("%s has the certificates %q, want %q of people", name, stored, c.has)
 		}
 	}
-	if known := r.status.Memory.Certificates; len(r.certificates.stored) != 3 || len(known) != len(c.has) || len(known[0].Holders) != 3 {
+	if known := r.status.Memory.Certificates; len(r.certificates.stored) != 3 ||
+		len(known) != len(c.has) ||
+		len(known[0].Holders) != 3 {
 		t.Errorf("%d servers, and the status has %+v", len(r.certificates.stored), known)
 	}
 	moves := 0
@@ -132,12 +181,19 @@ func (c encryptionCase) check(t *testing.T, r result) {
 	}
 }
 
-// The database that a replica restores from the store needs the old certificate for its full backup, and the new one for its log.
+// The database that a replica restores from the store needs the old certificate for its full backup, and
+// the new one for its log.
 func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 100)
-	p := backupsWith(2, onServer(quiet-20*time.Second, "node:0", newCertificate("tde")+"; "+newCertificate("next")+"; "+encryptApp),
-		onServer(quiet+4*time.Minute, "node:0", rotateApp), fault{at: quiet + 5*time.Minute, what: "lose-volume", who: "node:2", length: 5 * time.Second})
+	p := backupsWith(2,
+		onServer(quiet-20*time.Second, "node:0", newCertificate("tde")+"; "+newCertificate("next")+"; "+encryptApp),
+		onServer(quiet+4*time.Minute, "node:0", rotateApp), fault{
+			at:     quiet + 5*time.Minute,
+			what:   "lose-volume",
+			who:    "node:2",
+			length: 5 * time.Second,
+		})
 	p.keys = true
 	p.strict = true
 	p.limit = p.limit + 100*time.Minute
@@ -155,7 +211,11 @@ func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 	}
 	r := simulate(t, p, passwords(t), false)
 	// The restore at the end is on a server outside the group, which has no recovery key and must be refused.
-	if len(r.violations) != 1 || !strings.Contains(r.violations[0], "spare-0 lacks the certificate") || seen.restores != 1 || seen.seedings != 0 || seen.reason != "" {
+	if len(r.violations) != 1 ||
+		!strings.Contains(r.violations[0], "spare-0 lacks the certificate") ||
+		seen.restores != 1 ||
+		seen.seedings != 0 ||
+		seen.reason != "" {
 		t.Errorf("%+v\n%s", seen, r.text())
 	}
 }

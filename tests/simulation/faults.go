@@ -290,7 +290,10 @@ func (i *injector) strike(f fault) {
 	case "move":
 		i.moves++
 		c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID: fmt.Sprintf("move-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: n.name, By: "somebody",
+			ID:     fmt.Sprintf("move-%d", i.moves),
+			Kind:   v1alpha1.RequestFailover,
+			Target: n.name,
+			By:     "somebody",
 		}.String())
 	case "crash-at":
 		i.sql(n, "EXEC mssqlsim.fault @kind = N'crash', @at = N'"+f.other+"'")
@@ -300,7 +303,9 @@ func (i *injector) strike(f fault) {
 		// A person's promotion is under no rule of ours: one that is slow may end beside the product's own.
 		if i.untroubled(n) && c.timings.PromotionMax < 3*time.Second && !c.omit.Has(noWait) {
 			i.handed, n.failedOver = true, c.w.now()
-			i.sql(n, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FAILOVER")
+			i.sql(n,
+				"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
+					"ALTER AVAILABILITY GROUP [ag1] FAILOVER")
 		}
 	case "hand-k":
 		i.sql(n, "ALTER AVAILABILITY GROUP [ag1] SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0)")
@@ -317,7 +322,8 @@ func (i *injector) strike(f fault) {
 			func() { i.sql(n, "EXEC mssqlsim.fault @kind = N'seedstall', @on = N'0'") })
 	case "clock-jump":
 		n.host.wall.Add(int64(f.length))
-		i.sql(n, fmt.Sprintf("EXEC mssqlsim.fault @kind = N'clock', @offset = N'%s'", time.Duration(n.host.wall.Load())))
+		i.sql(n,
+			fmt.Sprintf("EXEC mssqlsim.fault @kind = N'clock', @offset = N'%s'", time.Duration(n.host.wall.Load())))
 	case "direct":
 		i.direct(n, f.length)
 	case "lease-delete":
@@ -368,7 +374,15 @@ func (i *injector) strike(f fault) {
 	case "recreate":
 		c.recreate()
 	default:
-		if !c.backups.strike(f, n) && !i.strikeCertificates(f, n) && !i.loseVolume(f, n) && !i.scales(f) && !i.retimes(f) && !i.aimedAt(f, n) && !i.ails(f, n) && !i.upgrading(f, n) && !i.deceives(f, n) {
+		if !c.backups.strike(f, n) &&
+			!i.strikeCertificates(f, n) &&
+			!i.loseVolume(f, n) &&
+			!i.scales(f) &&
+			!i.retimes(f) &&
+			!i.aimedAt(f, n) &&
+			!i.ails(f, n) &&
+			!i.upgrading(f, n) &&
+			!i.deceives(f, n) {
 			c.violation("the schedule has an unknown fault %q", f.what)
 		}
 	}
@@ -515,7 +529,10 @@ func (i *injector) direct(target *node, nap time.Duration) {
 	}
 	i.moves++
 	c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
-		ID: fmt.Sprintf("move-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: target.name, By: "somebody",
+		ID:     fmt.Sprintf("move-%d", i.moves),
+		Kind:   v1alpha1.RequestFailover,
+		Target: target.name,
+		By:     "somebody",
 	}.String())
 	p := c.w.newProc("laptop", 60, c.w.newHost("laptop"))
 	i.laptop = p

@@ -28,12 +28,22 @@ func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 				sample(t, i+int(seed), 8) //nolint:gosec // small
 				n := seed - 1
 				p := plan{
-					seed: seed, topology: topology, timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-					heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,
-					faults: []fault{{at: 87 * time.Second, what: "hand-failover", who: "secondary:0"}},
+					seed:      seed,
+					topology:  topology,
+					timings:   engine.DefaultTimings(),
+					hold:      300,
+					threshold: 30,
+					heal:      300 * time.Second,
+					end:       320 * time.Second,
+					limit:     600 * time.Second,
+					faults:    []fault{{at: 87 * time.Second, what: "hand-failover", who: "secondary:0"}},
 				}
 				if n%4 > 1 { // and then the new one dies
-					p.faults = append(p.faults, fault{at: 87*time.Second + time.Duration(n%4+1)*2*time.Second, what: "kill", who: "primary"})
+					p.faults = append(p.faults, fault{
+						at:   87*time.Second + time.Duration(n%4+1)*2*time.Second,
+						what: "kill",
+						who:  "primary",
+					})
 				}
 				// Numbers that do not tell a promotion from any other change of the configuration.
 				p.readings.FlatSequence = n/4 == 1
@@ -45,14 +55,20 @@ func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 	}
 }
 
-// A person forces a replica while the primary is cut off with a secondary. When the network is back, the old primary stops
-// although the API server is away and its secondary still confirms it.
+// A person forces a replica while the primary is cut off with a secondary. When the network is back, the old primary
+// stops although the API server is away and its secondary still confirms it.
 func TestAForcedFailoverEndsTheOldPrimaryWithoutTheAPIServer(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
 	p := plan{
-		seed: 1, topology: topologies()[threeSync], timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-		heal: 400 * s, end: 420 * s, limit: 900 * s,
+		seed:      1,
+		topology:  topologies()[threeSync],
+		timings:   engine.DefaultTimings(),
+		hold:      300,
+		threshold: 30,
+		heal:      400 * s,
+		end:       420 * s,
+		limit:     900 * s,
 		faults: []fault{
 			{at: 90 * s, what: "island", who: "primary", other: "secondary:0", length: 150 * s},
 			{at: 100 * s, what: "hand-force", who: "outside"},

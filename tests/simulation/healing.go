@@ -63,7 +63,8 @@ func (h *healing) watch() {
 	target := h.target()
 	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
 	if short {
-		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d", required, h.record.Rule.K, target)
+		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
+			required, h.record.Rule.K, target)
 	}
 	switch {
 	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.calm, p.heal):
@@ -71,7 +72,8 @@ func (h *healing) watch() {
 	case h.unrecorded == 0:
 		h.unrecorded = now
 	case now-h.unrecorded > recordWithin:
-		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s", (now - h.unrecorded).Round(time.Second), lacks)
+		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s",
+			(now - h.unrecorded).Round(time.Second), lacks)
 		return
 	}
 	if lacks == "" {
@@ -160,7 +162,8 @@ func (h *healing) replicas() (lacks string, required int) {
 			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
 		}
 		behind := func(state string) bool {
-			return state != "SYNCHRONIZED" && ((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
+			return state != "SYNCHRONIZED" &&
+				((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
 			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
@@ -191,7 +194,8 @@ func (s *server) groupView() (groupView, bool) {
 		names := map[engine.GUID]string{}
 		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
 			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
-			v.asynchronous = v.asynchronous || (names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
+			v.asynchronous = v.asynchronous ||
+				(names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}
 		for _, r := range replicas {
 			if r.ConnectedStateDesc.V == "CONNECTED" {

@@ -14,7 +14,8 @@ import (
 const (
 	// seedsBeforeTwoHistories is the last seed without the faults of leavesAHistory.
 	seedsBeforeTwoHistories = 12_000_000
-	// lastSeedAlwaysWithTwoHistories ends the range in which each schedule gets them if it can. Later, one in eight does.
+	// lastSeedAlwaysWithTwoHistories ends the range in which each schedule gets them if it can. Later,
+	// one in eight does.
 	lastSeedAlwaysWithTwoHistories = 12_100_000
 )
 
@@ -52,11 +53,21 @@ func leavesAHistory(p *plan, r *rand.Rand) {
 	p.hit(fault{at: at, what: "order-force", who: "secondary:0"})
 
 	if r.IntN(2) == 0 {
-		p.hit(fault{at: at + time.Millisecond, what: "poweroff", who: "primary", length: span(r, 10*time.Second, time.Minute)})
+		p.hit(fault{
+			at:     at + time.Millisecond,
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 10*time.Second, time.Minute),
+		})
 	}
 
 	at += span(r, 60*time.Second, 90*time.Second)
-	p.hit(fault{at: at, what: "poweroff", who: "forced", length: p.people.lossAfter + span(r, 70*time.Second, 120*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "poweroff",
+		who:    "forced",
+		length: p.people.lossAfter + span(r, 70*time.Second, 120*time.Second),
+	})
 }
 
 // histories is what the checker knows about abandoned histories. Everything here runs with mu held.
@@ -81,8 +92,10 @@ func (t *forcedTally) add(other forcedTally) {
 }
 
 func (t *forcedTally) String() string {
-	return fmt.Sprintf("forced failovers: %d by a person and %d by allowDataLoss in %d schedules; %d schedules abandoned commits",
-		t.byPerson, t.byPolicy, t.schedules, t.withAbandonedCommits)
+	return fmt.Sprintf(
+		"forced failovers: %d by a person and %d by allowDataLoss in %d schedules; %d schedules abandoned commits",
+		t.byPerson, t.byPolicy, t.schedules, t.withAbandonedCommits,
+	)
 }
 
 // abandon enters a commit that a forced failover has lost.
@@ -123,7 +136,9 @@ func (k *checker) checkHistory(n *node, values map[int64]bool) {
 	}
 
 	if returned > 0 {
-		k.violation("history: %s became PRIMARY with %d commits that a forced failover had abandoned, and no person chose it",
-			n.name, returned)
+		k.violation(
+			"history: %s became PRIMARY with %d commits that a forced failover had abandoned, and no person chose it",
+			n.name, returned,
+		)
 	}
 }

@@ -43,10 +43,17 @@ func among(shape func(*plan, *rand.Rand), places ...int) func(*plan, *rand.Rand)
 // drawBenign keeps of the drawn readings what changes the course of things and not who may commit.
 func drawBenign(x engine.Readings) engine.Readings {
 	return engine.Readings{
-		Planned: x.Planned, JoinRole: x.JoinRole, SecondaryResolvesOnPrimaryLoss: x.SecondaryResolvesOnPrimaryLoss,
-		AllReplicaRowsOnSecondary: x.AllReplicaRowsOnSecondary, ResolvingDatabasesRestoring: x.ResolvingDatabasesRestoring,
-		LatchSticks: x.LatchSticks, BystandersStay: x.BystandersStay, IdleStaysSynchronizing: x.IdleStaysSynchronizing,
-		FreshPrimaryPending: x.FreshPrimaryPending, SeedingChecksEnd: x.SeedingChecksEnd, DropTakes: x.DropTakes,
+		Planned:                        x.Planned,
+		JoinRole:                       x.JoinRole,
+		SecondaryResolvesOnPrimaryLoss: x.SecondaryResolvesOnPrimaryLoss,
+		AllReplicaRowsOnSecondary:      x.AllReplicaRowsOnSecondary,
+		ResolvingDatabasesRestoring:    x.ResolvingDatabasesRestoring,
+		LatchSticks:                    x.LatchSticks,
+		BystandersStay:                 x.BystandersStay,
+		IdleStaysSynchronizing:         x.IdleStaysSynchronizing,
+		FreshPrimaryPending:            x.FreshPrimaryPending,
+		SeedingChecksEnd:               x.SeedingChecksEnd,
+		DropTakes:                      x.DropTakes,
 	}
 }
 
@@ -61,13 +68,25 @@ func someSecondary(r *rand.Rand, p *plan) string {
 func orphan(p *plan, r *rand.Rand, at, length time.Duration) {
 	p.readings.PromotionWithoutQuorum = true
 	what := []string{"cut-endpoints", "cast-off"}[r.IntN(2)]
-	p.hit(fault{at: at, what: what, who: "holder", length: length, aim: "phase failover/promoting", nth: 1, delay: span(r, 0, 2*time.Millisecond)})
+	p.hit(fault{
+		at:     at,
+		what:   what,
+		who:    "holder",
+		length: length,
+		aim:    "phase failover/promoting",
+		nth:    1,
+		delay:  span(r, 0, 2*time.Millisecond),
+	})
 }
 
 // closedLaptop begins a move with --direct on a laptop that is closed for good, and kills the primary.
 func closedLaptop(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 10*time.Second)
-	p.hit(fault{at: at, what: "direct", who: someSecondary(r, p), length: forGood}, fault{at: at + span(r, 2*time.Second, 9*time.Second), what: "kill", who: "primary"})
+	p.hit(fault{at: at, what: "direct", who: someSecondary(r, p), length: forGood}, fault{
+		at:   at + span(r, 2*time.Second, 9*time.Second),
+		what: "kill",
+		who:  "primary",
+	})
 }
 
 // dropsNominee cuts the primary from the control plane, and from the one that is nominated: it
@@ -75,15 +94,33 @@ func closedLaptop(p *plan, r *rand.Rand) {
 func dropsNominee(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 20*time.Second)
 	p.hit(fault{at: at, what: "cut-control", who: "primary", length: span(r, 70*time.Second, 120*time.Second)},
-		fault{at: at, what: "sever", who: "primary", other: "target", length: span(r, 60*time.Second, 100*time.Second), aim: "grant", nth: 1, delay: span(r, 0, 3*time.Second)})
+		fault{
+			at:     at,
+			what:   "sever",
+			who:    "primary",
+			other:  "target",
+			length: span(r, 60*time.Second, 100*time.Second),
+			aim:    "grant",
+			nth:    1,
+			delay:  span(r, 0, 3*time.Second),
+		})
 }
 
 // answerLost kills the primary and loses the answer to the FAILOVER that follows, so that the
 // controller comes to no label before it sees the new primary.
 func answerLost(p *plan, r *rand.Rand) {
-	for at := quiet + span(r, 0, 10*time.Second); at < p.heal-60*time.Second; at += span(r, 60*time.Second, 100*time.Second) {
+	for at := quiet + span(r, 0, 10*time.Second); at < p.heal-60*time.Second; at += span(
+		r, 60*time.Second, 100*time.Second,
+	) {
 		p.hit(fault{at: at, what: "kill", who: "primary"},
-			fault{at: at, what: "mute", who: "holder", length: span(r, 13*time.Second, 16*time.Second), aim: "failover", nth: 1})
+			fault{
+				at:     at,
+				what:   "mute",
+				who:    "holder",
+				length: span(r, 13*time.Second, 16*time.Second),
+				aim:    "failover",
+				nth:    1,
+			})
 	}
 }
 
@@ -91,8 +128,15 @@ func answerLost(p *plan, r *rand.Rand) {
 func slowRecovery(p *plan, r *rand.Rand) {
 	p.closely = true
 	p.timings.Recovery = span(r, 3*time.Second, 12*time.Second)
-	for at := quiet + span(r, 0, 10*time.Second); at < p.heal-60*time.Second; at += span(r, 60*time.Second, 100*time.Second) {
-		p.hit(fault{at: at, what: []string{"kill", "poweroff"}[r.IntN(2)], who: "primary", length: span(r, 20*time.Second, 40*time.Second)})
+	for at := quiet + span(r, 0, 10*time.Second); at < p.heal-60*time.Second; at += span(
+		r, 60*time.Second, 100*time.Second,
+	) {
+		p.hit(fault{
+			at:     at,
+			what:   []string{"kill", "poweroff"}[r.IntN(2)],
+			who:    "primary",
+			length: span(r, 20*time.Second, 40*time.Second),
+		})
 	}
 }
 
@@ -103,15 +147,30 @@ func renewsOn(p *plan, r *rand.Rand) {
 	p.heal = 120 * time.Second
 	p.end = 150 * time.Second
 	p.limit = 420 * time.Second
-	p.hit(fault{at: at, what: "deaf", who: "primary"}, fault{at: at + span(r, time.Millisecond, 20*time.Second), what: "hand-offline", who: "primary"})
+	p.hit(fault{at: at, what: "deaf", who: "primary"}, fault{
+		at:   at + span(r, time.Millisecond, 20*time.Second),
+		what: "hand-offline",
+		who:  "primary",
+	})
 }
 
 // olderLease puts an older Lease back, from before the rule was lowered, and takes the primary.
 func olderLease(p *plan, r *rand.Rand) {
 	at := settledAt + span(r, 0, 5*time.Second)
-	p.hit(fault{at: at, what: "cut-endpoint", who: "primary", other: "secondary:0", length: span(r, 100*time.Second, 150*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "cut-endpoint",
+		who:    "primary",
+		other:  "secondary:0",
+		length: span(r, 100*time.Second, 150*time.Second),
+	})
 	at = 137*time.Second + span(r, 0, 12*time.Second) // the copy of the Lease is of a minute after the start
-	p.hit(fault{at: at, what: "lease-restore"}, fault{at: at + span(r, time.Microsecond, 300*time.Millisecond), what: "poweroff", who: "primary", length: span(r, 60*time.Second, 90*time.Second)})
+	p.hit(fault{at: at, what: "lease-restore"}, fault{
+		at:     at + span(r, time.Microsecond, 300*time.Millisecond),
+		what:   "poweroff",
+		who:    "primary",
+		length: span(r, 60*time.Second, 90*time.Second),
+	})
 }
 
 // sameGrant puts a Lease back that was kept between a nomination and its promotion, takes the
@@ -136,9 +195,25 @@ func lateFailover(p *plan, r *rand.Rand) {
 	p.readings.PromotionWithoutQuorum = true
 	at, frozen := quiet+span(r, 0, 20*time.Second), span(r, 120*time.Second, 240*time.Second)
 	p.hit(fault{at: at, what: "move", who: someSecondary(r, p)},
-		fault{at: at, what: "freeze", who: "target", length: frozen, aim: "write lease begun, promoting", nth: 1, delay: span(r, 0, 800*time.Microsecond)},
+		fault{
+			at:     at,
+			what:   "freeze",
+			who:    "target",
+			length: frozen,
+			aim:    "write lease begun, promoting",
+			nth:    1,
+			delay:  span(r, 0, 800*time.Microsecond),
+		},
 		// That it is given up is not heard there either, nor at once when it goes on.
-		fault{at: at, what: "unheard", who: "target", length: frozen + span(r, time.Second, 10*time.Second), aim: "write lease begun, promoting", nth: 1, delay: span(r, time.Second, 8*time.Second)})
+		fault{
+			at:     at,
+			what:   "unheard",
+			who:    "target",
+			length: frozen + span(r, time.Second, 10*time.Second),
+			aim:    "write lease begun, promoting",
+			nth:    1,
+			delay:  span(r, time.Second, 8*time.Second),
+		})
 }
 
 // outOfSight leaves a primary its sessions with the other servers and its clients.
@@ -171,11 +246,28 @@ func inherits(p *plan, r *rand.Rand) {
 	p.readings.PromotionWithoutQuorum = true
 	at := quiet + 20*time.Second + span(r, 0, 20*time.Second)
 	p.hit(
-		fault{at: at, what: "api-away", length: span(r, 12*time.Second, 18*time.Second)}, // nobody is elected before it is back
+		// nobody is elected before it is back
+		fault{at: at, what: "api-away", length: span(r, 12*time.Second, 18*time.Second)},
 		fault{at: at, what: "cut-api", who: "node:0", length: span(r, 150*time.Second, 180*time.Second)},
 		fault{at: at + time.Millisecond, what: "kill", who: "node:0"},
-		fault{at: at, what: "unseen", who: "node:0", length: span(r, 90*time.Second, 130*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, time.Second, 8*time.Second)},
-		fault{at: at, what: "cut-endpoints", who: "holder", length: span(r, 40*time.Second, 100*time.Second), aim: "phase failover/promoting", nth: 2, delay: span(r, 0, 2*time.Millisecond)},
+		fault{
+			at:     at,
+			what:   "unseen",
+			who:    "node:0",
+			length: span(r, 90*time.Second, 130*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, time.Second, 8*time.Second),
+		},
+		fault{
+			at:     at,
+			what:   "cut-endpoints",
+			who:    "holder",
+			length: span(r, 40*time.Second, 100*time.Second),
+			aim:    "phase failover/promoting",
+			nth:    2,
+			delay:  span(r, 0, 2*time.Millisecond),
+		},
 	)
 }
 
@@ -198,7 +290,8 @@ func onFailsafe(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 20*time.Second)
 	length := span(r, 110*time.Second, 150*time.Second)
 	p.hit(fault{at: at, what: "cut-control", who: "primary", length: length},
-		fault{at: at, what: "estrange", who: "primary", other: "holder", length: length, aim: "grant", nth: 1}) // it cannot tell the old one either
+		// it cannot tell the old one either
+		fault{at: at, what: "estrange", who: "primary", other: "holder", length: length, aim: "grant", nth: 1})
 	orphan(p, r, at, span(r, 40*time.Second, 100*time.Second))
 }
 
@@ -207,14 +300,33 @@ func onFailsafe(p *plan, r *rand.Rand) {
 // the follower comes back: its log is the longest, and its configuration the older one.
 func longerTail(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 10*time.Second)
-	p.hit(fault{at: at, what: "split", who: "primary", other: "secondary:0", length: span(r, 20*time.Second, 40*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "split",
+		who:    "primary",
+		other:  "secondary:0",
+		length: span(r, 20*time.Second, 40*time.Second),
+	})
 	at += span(r, 0, 3*time.Millisecond)
 	p.hit(fault{at: at, what: "flood", who: "primary"})
 	at += span(r, 2*time.Second, 5*time.Second)
 	p.hit(
 		fault{at: at, what: "poweroff", who: "secondary:0", length: span(r, 60*time.Second, 70*time.Second)},
-		fault{at: at + time.Millisecond, what: "poweroff", who: "primary", length: span(r, 140*time.Second, 180*time.Second)},
-		fault{at: at, what: "poweroff", who: "holder", length: span(r, 80*time.Second, 110*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 12*time.Second, 20*time.Second)},
+		fault{
+			at:     at + time.Millisecond,
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 140*time.Second, 180*time.Second),
+		},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "holder",
+			length: span(r, 80*time.Second, 110*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, 12*time.Second, 20*time.Second),
+		},
 	)
 }
 
@@ -230,9 +342,32 @@ func orphanReturns(p *plan, r *rand.Rand) {
 	orphan(p, r, at, span(r, 100*time.Second, 150*time.Second))
 	p.hit(
 		fault{at: at, what: "kill", who: "holder", aim: "role PRIMARY", nth: 1, delay: dies},
-		fault{at: at, what: "api-away", length: span(r, 10*time.Second, 16*time.Second), aim: "role PRIMARY", nth: 1, delay: dies},
-		fault{at: at, what: "poweroff", who: "holder", length: span(r, 60*time.Second, 90*time.Second), aim: "role PRIMARY", nth: 2, delay: span(r, time.Second, 4*time.Second)},
-		fault{at: at, what: "poweroff", who: "holder", length: span(r, 100*time.Second, 150*time.Second), aim: "role PRIMARY", nth: 3, delay: span(r, 20*time.Second, 40*time.Second)},
+		fault{
+			at:     at,
+			what:   "api-away",
+			length: span(r, 10*time.Second, 16*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  dies,
+		},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "holder",
+			length: span(r, 60*time.Second, 90*time.Second),
+			aim:    "role PRIMARY",
+			nth:    2,
+			delay:  span(r, time.Second, 4*time.Second),
+		},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "holder",
+			length: span(r, 100*time.Second, 150*time.Second),
+			aim:    "role PRIMARY",
+			nth:    3,
+			delay:  span(r, 20*time.Second, 40*time.Second),
+		},
 	)
 }
 
@@ -245,8 +380,25 @@ func lowTarget(p *plan, r *rand.Rand) {
 		fault{at: at, what: "cut-api", who: "secondary:0", length: span(r, 45*time.Second, 60*time.Second)},
 		fault{at: at + span(r, 200*time.Millisecond, 2*time.Second), what: "hand-k", who: "primary"},
 		fault{at: at + span(r, 2500*time.Millisecond, 5*time.Second), what: "move", who: "secondary:0"},
-		fault{at: at, what: "sever", who: "primary", other: "secondary:0", length: span(r, 60*time.Second, 90*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 0, 800*time.Millisecond)},
-		fault{at: at, what: "poweroff", who: "holder", length: span(r, 60*time.Second, 90*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 2*time.Second, 9*time.Second)},
+		fault{
+			at:     at,
+			what:   "sever",
+			who:    "primary",
+			other:  "secondary:0",
+			length: span(r, 60*time.Second, 90*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, 0, 800*time.Millisecond),
+		},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "holder",
+			length: span(r, 60*time.Second, 90*time.Second),
+			aim:    "role PRIMARY",
+			nth:    1,
+			delay:  span(r, 2*time.Second, 9*time.Second),
+		},
 	)
 }
 
@@ -265,10 +417,24 @@ func joins(p *plan, r *rand.Rand) {
 func leaves(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 10*time.Second)
 	lost := r.IntN(2)
-	p.hit(fault{at: at, what: "cut-endpoint", who: "primary", other: fmt.Sprintf("secondary:%d", lost), length: span(r, 90*time.Second, 120*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "cut-endpoint",
+		who:    "primary",
+		other:  fmt.Sprintf("secondary:%d", lost),
+		length: span(r, 90*time.Second, 120*time.Second),
+	})
 	at += span(r, 11*time.Second, 20*time.Second)
 	p.hit(fault{at: at, what: "mode", who: fmt.Sprintf("secondary:%d", 1-lost), other: "async"},
-		fault{at: at, what: "poweroff", who: "primary", length: span(r, 50*time.Second, 80*time.Second), aim: "rule", nth: 1, delay: span(r, 0, 3*time.Second)})
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 50*time.Second, 80*time.Second),
+			aim:    "rule",
+			nth:    1,
+			delay:  span(r, 0, 3*time.Second),
+		})
 }
 
 // reseeds gives a secondary an empty volume and lets its copy take its time, while another one is cut
@@ -278,7 +444,13 @@ func reseeds(p *plan, r *rand.Rand) {
 	at := quiet + 90*time.Second + span(r, 0, 20*time.Second)
 	p.hit(fault{at: at, what: "seeding-stalls", who: "primary", length: span(r, 100*time.Second, 120*time.Second)},
 		fault{at: at + time.Millisecond, what: "blank", who: "secondary:0"},
-		fault{at: at + span(r, time.Second, 10*time.Second), what: "cut-endpoint", who: "primary", other: "secondary:1", length: span(r, 90*time.Second, 120*time.Second)})
+		fault{
+			at:     at + span(r, time.Second, 10*time.Second),
+			what:   "cut-endpoint",
+			who:    "primary",
+			other:  "secondary:1",
+			length: span(r, 90*time.Second, 120*time.Second),
+		})
 	p.heal = 330 * time.Second
 	p.end = 360 * time.Second
 	p.limit = 630 * time.Second
@@ -291,14 +463,26 @@ func cutForLong(p *plan, r *rand.Rand) {
 	p.end = 390 * time.Second
 	p.limit = 660 * time.Second
 	at := quiet + span(r, 0, 20*time.Second)
-	p.hit(fault{at: at, what: "cut-endpoint", who: "primary", other: someSecondary(r, p), length: p.heal - at - 5*time.Second})
+	p.hit(fault{
+		at:     at,
+		what:   "cut-endpoint",
+		who:    "primary",
+		other:  someSecondary(r, p),
+		length: p.heal - at - 5*time.Second,
+	})
 }
 
 // forced makes a person accept the loss of what the primary has acknowledged alone; then it comes back.
 func forced(p *plan, r *rand.Rand) {
 	p.closely = true
 	at := 122*time.Second + span(r, 0, 5*time.Second)
-	p.hit(fault{at: at, what: "sever", who: "primary", other: "secondary:0", length: span(r, 60*time.Second, 70*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "sever",
+		who:    "primary",
+		other:  "secondary:0",
+		length: span(r, 60*time.Second, 70*time.Second),
+	})
 	at += span(r, 40*time.Second, 55*time.Second)
 	p.hit(fault{at: at, what: "poweroff", who: "primary", length: span(r, 90*time.Second, 110*time.Second)})
 	at += span(r, 2*time.Second, 10*time.Second)
@@ -309,8 +493,19 @@ func forced(p *plan, r *rand.Rand) {
 func relaxes(p *plan, r *rand.Rand) {
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(
-		fault{at: at, what: "cut-endpoint", who: "primary", other: "secondary:0", length: span(r, 100*time.Second, 140*time.Second)},
-		fault{at: at + span(r, 40*time.Second, 60*time.Second), what: "poweroff", who: "primary", length: span(r, 60*time.Second, 80*time.Second)},
+		fault{
+			at:     at,
+			what:   "cut-endpoint",
+			who:    "primary",
+			other:  "secondary:0",
+			length: span(r, 100*time.Second, 140*time.Second),
+		},
+		fault{
+			at:     at + span(r, 40*time.Second, 60*time.Second),
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 60*time.Second, 80*time.Second),
+		},
 	)
 }
 
@@ -321,12 +516,43 @@ const settledAt = 105 * time.Second
 // primary's manager stands still after its first step.
 func raises(p *plan, r *rand.Rand) {
 	at := settledAt + span(r, 0, 5*time.Second)
-	p.hit(fault{at: at, what: "cut-endpoint", who: "primary", other: "secondary:0", length: span(r, 50*time.Second, 60*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "cut-endpoint",
+		who:    "primary",
+		other:  "secondary:0",
+		length: span(r, 50*time.Second, 60*time.Second),
+	})
 	at += 45 * time.Second // the rule has been lowered
 	p.hit(
-		fault{at: at, what: "freeze-manager", who: "primary", length: span(r, 6*time.Second, 12*time.Second), aim: "rule", nth: 1, delay: span(r, 0, 2*time.Millisecond)},
-		fault{at: at, what: "sever", who: "primary", other: "secondary:0", length: span(r, 60*time.Second, 90*time.Second), aim: "rule", nth: 1, delay: span(r, 0, 50*time.Millisecond)},
-		fault{at: at, what: "poweroff", who: "primary", length: span(r, 60*time.Second, 80*time.Second), aim: "rule", nth: 1, delay: span(r, 4*time.Second, 10*time.Second)},
+		fault{
+			at:     at,
+			what:   "freeze-manager",
+			who:    "primary",
+			length: span(r, 6*time.Second, 12*time.Second),
+			aim:    "rule",
+			nth:    1,
+			delay:  span(r, 0, 2*time.Millisecond),
+		},
+		fault{
+			at:     at,
+			what:   "sever",
+			who:    "primary",
+			other:  "secondary:0",
+			length: span(r, 60*time.Second, 90*time.Second),
+			aim:    "rule",
+			nth:    1,
+			delay:  span(r, 0, 50*time.Millisecond),
+		},
+		fault{
+			at:     at,
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 60*time.Second, 80*time.Second),
+			aim:    "rule",
+			nth:    1,
+			delay:  span(r, 4*time.Second, 10*time.Second),
+		},
 	)
 }
 
@@ -344,9 +570,25 @@ func lastReturns(p *plan, r *rand.Rand) {
 func unrecorded(p *plan, r *rand.Rand) {
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(
-		fault{at: at, what: "cut-endpoint", who: "primary", other: "secondary:0", length: span(r, 100*time.Second, 140*time.Second)},
-		fault{at: at + span(r, 5*time.Second, 12*time.Second), what: "cut-api", who: "primary", length: span(r, 60*time.Second, 80*time.Second)},
-		fault{at: at + span(r, 45*time.Second, 60*time.Second), what: "poweroff", who: "primary", length: span(r, 60*time.Second, 80*time.Second)},
+		fault{
+			at:     at,
+			what:   "cut-endpoint",
+			who:    "primary",
+			other:  "secondary:0",
+			length: span(r, 100*time.Second, 140*time.Second),
+		},
+		fault{
+			at:     at + span(r, 5*time.Second, 12*time.Second),
+			what:   "cut-api",
+			who:    "primary",
+			length: span(r, 60*time.Second, 80*time.Second),
+		},
+		fault{
+			at:     at + span(r, 45*time.Second, 60*time.Second),
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 60*time.Second, 80*time.Second),
+		},
 	)
 }
 
@@ -355,8 +597,19 @@ func lowered(p *plan, r *rand.Rand) {
 	at := settledAt + span(r, 0, 15*time.Second)
 	p.hit(
 		fault{at: at, what: "hand-k", who: "primary"},
-		fault{at: at + span(r, 0, 2*time.Second), what: "sever", who: "primary", other: "secondary:0", length: span(r, 90*time.Second, 120*time.Second)},
-		fault{at: at + span(r, 7*time.Second, 15*time.Second), what: "poweroff", who: "primary", length: span(r, 60*time.Second, 80*time.Second)},
+		fault{
+			at:     at + span(r, 0, 2*time.Second),
+			what:   "sever",
+			who:    "primary",
+			other:  "secondary:0",
+			length: span(r, 90*time.Second, 120*time.Second),
+		},
+		fault{
+			at:     at + span(r, 7*time.Second, 15*time.Second),
+			what:   "poweroff",
+			who:    "primary",
+			length: span(r, 60*time.Second, 80*time.Second),
+		},
 	)
 }
 
@@ -366,8 +619,24 @@ func movesOn(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 20*time.Second)
 	p.hit(
 		fault{at: at, what: "move", who: someSecondary(r, p)},
-		fault{at: at, what: "freeze-controller", length: span(r, 2*time.Second, 9*time.Second), aim: "phase switchover/demoting", nth: 1, delay: span(r, 0, 2*time.Millisecond)},
-		fault{at: at, what: "sever", who: "primary", other: "target", length: span(r, 50*time.Second, 90*time.Second), aim: "phase switchover/demoting", nth: 1, delay: span(r, 0, 500*time.Millisecond)},
+		fault{
+			at:     at,
+			what:   "freeze-controller",
+			length: span(r, 2*time.Second, 9*time.Second),
+			aim:    "phase switchover/demoting",
+			nth:    1,
+			delay:  span(r, 0, 2*time.Millisecond),
+		},
+		fault{
+			at:     at,
+			what:   "sever",
+			who:    "primary",
+			other:  "target",
+			length: span(r, 50*time.Second, 90*time.Second),
+			aim:    "phase switchover/demoting",
+			nth:    1,
+			delay:  span(r, 0, 500*time.Millisecond),
+		},
 	)
 }
 

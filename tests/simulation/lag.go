@@ -55,13 +55,24 @@ func lagPlan(seed uint64) plan {
 		at := settledAt + span(r, 0, 5*time.Second)
 		p.hit(fault{at: at, what: "sever", who: "node:0", other: "node:1", length: time.Hour})
 		end := at + span(r, 30*time.Second, 90*time.Second)
-		if p.topology.modes[len(p.topology.modes)-1] == asynchronous { // its restart loses what it has not written, and ends the fault
-			p.hit(fault{at: at - span(r, 0, 20*time.Second), what: "slow-disk", who: "node:2", length: span(r, 2*time.Second, 100*time.Second)},
+		// its restart loses what it has not written, and ends the fault
+		if p.topology.modes[len(p.topology.modes)-1] == asynchronous {
+			p.hit(fault{
+				at:     at - span(r, 0, 20*time.Second),
+				what:   "slow-disk",
+				who:    "node:2",
+				length: span(r, 2*time.Second, 100*time.Second),
+			},
 				fault{at: end + time.Second, what: "kill", who: "node:2"})
 		}
 		during := func() time.Duration { return span(r, at+28*time.Second, end) }
 		if r.IntN(2) == 0 { // it writes on the word of its peers
-			p.hit(fault{at: during(), what: []string{"cut-api", "cut-control"}[r.IntN(2)], who: "node:0", length: time.Hour})
+			p.hit(fault{
+				at:     during(),
+				what:   []string{"cut-api", "cut-control"}[r.IntN(2)],
+				who:    "node:0",
+				length: time.Hour,
+			})
 		}
 		if r.IntN(4) == 0 {
 			p.hit(fault{at: during(), what: "deaf", who: "node:0"})
@@ -70,7 +81,12 @@ func lagPlan(seed uint64) plan {
 			p.hit(fault{at: end + span(r, -10*time.Second, 10*time.Second), what: "kill", who: "node:1"})
 		}
 		if r.IntN(2) == 0 {
-			p.hit(fault{at: during(), what: "clock-jump", who: "node:0", length: span(r, -90*time.Second, 30*time.Second)})
+			p.hit(fault{
+				at:     during(),
+				what:   "clock-jump",
+				who:    "node:0",
+				length: span(r, -90*time.Second, 30*time.Second),
+			})
 		}
 		for range r.IntN(4) {
 			p.hit(fault{at: span(r, at, end+40*time.Second), what: "kill-controller"})

@@ -38,7 +38,8 @@ func TestAForcedFailoverLosesNoMoreThanItsLimit(t *testing.T) {
 	}
 }
 
-// The primary writes without its secondary from second 15 on, and is lost after so long. No controller that saw it is left.
+// The primary writes without its secondary from second 15 on, and is lost after so long. No controller
+// that saw it is left.
 func aloneFor(d time.Duration, more ...fault) plan {
 	const s = time.Second
 	p := scripted(twoSync, append(more,

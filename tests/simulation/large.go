@@ -18,7 +18,8 @@ type size struct {
 	gigabytes int
 	// rate is its steady load in MiB of log a second.
 	rate int
-	// modifies and every are the arguments of mssqlsim.load for the steady load. With modifies, no load makes the database grow.
+	// modifies and every are the arguments of mssqlsim.load for the steady load. With modifies, no load
+	// makes the database grow.
 	modifies, every int
 	// measured: each pause of writes is timed: outages.go.
 	measured bool
@@ -29,8 +30,9 @@ type size struct {
 // gigabyteAt is the time of a GiB at so many MiB a second.
 func gigabyteAt(rate int) time.Duration { return 1024 * time.Second / time.Duration(rate) }
 
-// largePlan draws a plan of the class: load, a change of the primary or a rebuild under it, and a few ordinary faults during
-// the work that follows. The work lasts minutes and not hours, which is enough to outlast the deadlines of operations.
+// largePlan draws a plan of the class: load, a change of the primary or a rebuild under it, and a few
+// ordinary faults during the work that follows. The work lasts minutes and not hours, which is enough to
+// outlast the deadlines of operations.
 func largePlan(seed uint64) plan {
 	const s = time.Second
 	p := ordinaryWith(seed)
@@ -39,14 +41,26 @@ func largePlan(seed uint64) plan {
 	at := quiet + lead
 	var faults []fault
 	for _, what := range []string{"burst", "transaction"} {
-		if f := (fault{at: quiet + span(d.Rand, 0, s), what: what, who: "primary", other: strconv.Itoa(60 + d.IntN(240)), length: lead + span(d.Rand, 0, 15*s)}); d.IntN(2) == 0 {
+		if f := (fault{
+			at:     quiet + span(d.Rand, 0, s),
+			what:   what,
+			who:    "primary",
+			other:  strconv.Itoa(60 + d.IntN(240)),
+			length: lead + span(d.Rand, 0, 15*s),
+		}); d.IntN(2) == 0 {
 			faults = append(faults, f)
 		}
 	}
 	changes := []fault{
-		{what: "kill", who: "primary"}, {what: "kill", who: "primary"}, {what: "poweroff", who: "primary", length: 50 * s},
-		{what: "move", who: d.secondary()}, {what: "move", who: d.secondary()}, {what: "delete-pod", who: "primary"},
-		{what: "drain", who: "primary", other: marks()[0], length: 30 * s}, {what: "rollout"}, {what: "lose-volume", who: d.secondary(), length: 5 * s},
+		{what: "kill", who: "primary"},
+		{what: "kill", who: "primary"},
+		{what: "poweroff", who: "primary", length: 50 * s},
+		{what: "move", who: d.secondary()},
+		{what: "move", who: d.secondary()},
+		{what: "delete-pod", who: "primary"},
+		{what: "drain", who: "primary", other: marks()[0], length: 30 * s},
+		{what: "rollout"},
+		{what: "lose-volume", who: d.secondary(), length: 5 * s},
 	}
 	change := changes[d.IntN(len(changes))]
 	change.at = at
@@ -78,7 +92,11 @@ func drawSize(d dice, p *plan) {
 	if p.size.gigabytes < 64 { // the load lets such a database grow manyfold
 		t.SeedGigabyte = gigabyteAt(200)
 	}
-	t.Costs = engine.Costs{ShipGigabyte: gigabyteAt(400 + d.IntN(800)), RedoGigabyte: gigabyteAt(40 + d.IntN(40)), UndoGigabyte: gigabyteAt(30 + d.IntN(70))}
+	t.Costs = engine.Costs{
+		ShipGigabyte: gigabyteAt(400 + d.IntN(800)),
+		RedoGigabyte: gigabyteAt(40 + d.IntN(40)),
+		UndoGigabyte: gigabyteAt(30 + d.IntN(70)),
+	}
 	x.RedoBeforeRole, x.FailoverWaitsForRedo = oneIn(3), oneIn(4)
 	x.UndoBeforeOnline, x.OfflineWaitsForRollback, x.RollbackBeforeRole = oneIn(3), oneIn(3), oneIn(3)
 	if oneIn(5) {
@@ -127,7 +145,8 @@ func (i *injector) armWhenWhole() {
 	}
 	for _, n := range c.nodes {
 		c.w.after(time.Duration(n.index)*time.Millisecond, func() {
-			i.sql(n, fmt.Sprintf("ALTER DATABASE %[1]s MODIFY FILE (NAME = %[1]s, SIZE = %d GB)", database, p.size.gigabytes))
+			i.sql(n, fmt.Sprintf("ALTER DATABASE %[1]s MODIFY FILE (NAME = %[1]s, SIZE = %d GB)",
+				database, p.size.gigabytes))
 		})
 	}
 	i.armFrom(quiet + shift)
@@ -145,7 +164,8 @@ func (i *injector) addTenants() {
 	for k, name := range all[len(all)-c.topology.tenants:] {
 		n := c.primary()
 		c.w.after(time.Duration(k)*10*time.Millisecond, func() {
-			i.sql(n, fmt.Sprintf("CREATE DATABASE %[1]s; BACKUP DATABASE %[1]s TO DISK = N'NUL'; ALTER AVAILABILITY GROUP %[2]s ADD DATABASE %[1]s", name, groupName))
+			i.sql(n, fmt.Sprintf("CREATE DATABASE %[1]s; BACKUP DATABASE %[1]s TO DISK = N'NUL'; "+
+				"ALTER AVAILABILITY GROUP %[2]s ADD DATABASE %[1]s", name, groupName))
 		})
 	}
 }
@@ -179,7 +199,8 @@ func (i *injector) keepLoaded(wr *writer) {
 }
 
 func (i *injector) load(n *node, rate int, length time.Duration, open int) {
-	statement := fmt.Sprintf("EXEC mssqlsim.load @database = N'%s', @rate = %d, @seconds = %d, @open = %d", database, rate<<20, length/time.Second, open)
+	statement := fmt.Sprintf("EXEC mssqlsim.load @database = N'%s', @rate = %d, @seconds = %d, @open = %d",
+		database, rate<<20, length/time.Second, open)
 	if s := i.plan.size; s != nil && s.modifies > 0 {
 		statement += fmt.Sprintf(", @modifies = %d, @every = %d", max(s.modifies, open*rate<<20), s.every)
 	}

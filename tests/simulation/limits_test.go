@@ -47,8 +47,9 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 	}
 }
 
-// An expected failure: the open hole of docs/adr/0022-holes-that-are-known.md. A primary that was paused with its clocks wakes up
-// after a failover, and its secondary's manager is of 0.1.0. Seed 55456 first showed it; this schedule aims at it.
+// An expected failure: the open hole of docs/adr/0022-holes-that-are-known.md. A primary that was paused
+// with its clocks wakes up after a failover, and its secondary's manager is of 0.1.0. Seed 55456 first
+// showed it; this schedule aims at it.
 func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, takesSeconds)
@@ -72,5 +73,6 @@ func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 		}
 		return
 	}
-	t.Error("no schedule violates I1 any more: if the hole is closed, say so in the ADR and in the limitations, and expect success here")
+	t.Error("no schedule violates I1 any more: if the hole is closed, say so in the ADR and in the limitations, " +
+		"and expect success here")
 }

@@ -18,12 +18,20 @@ import (
 
 // lostVolume is the ingredient of the class ordinary.
 func lostVolume() ingredient {
-	return ingredient{name: "lost volume", percent: 4, draw: func(d dice) []fault {
-		if len(d.topology.modes) == 1 {
-			return nil
-		}
-		return []fault{{what: d.oneOf("lose-volume", "lose-volume", "delete-pvc", "delete-pvc", "wipe-volume"), who: d.replica(), length: span(d.Rand, 2*time.Second, time.Minute)}}
-	}}
+	return ingredient{
+		name:    "lost volume",
+		percent: 4,
+		draw: func(d dice) []fault {
+			if len(d.topology.modes) == 1 {
+				return nil
+			}
+			return []fault{{
+				what:   d.oneOf("lose-volume", "lose-volume", "delete-pvc", "delete-pvc", "wipe-volume"),
+				who:    d.replica(),
+				length: span(d.Rand, 2*time.Second, time.Minute),
+			}}
+		},
+	}
 }
 
 // loseVolume carries out the faults of this file; it tells whether it knows this one.
@@ -71,8 +79,8 @@ func (n *node) mayLoseVolume() bool {
 	return whole && (witnessed || (required > 0 && record.Rule.K > 0)) && k.onlyOn(n) == 0
 }
 
-// awaitPodEnd is Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives an end at which its loss
-// would need a person.
+// awaitPodEnd is Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives an end at which its
+// loss would need a person.
 func (n *node) awaitPodEnd() {
 	switch {
 	case n.c.check.finished || n.gone:
@@ -109,14 +117,16 @@ func (n *node) putClaim(claim *corev1.PersistentVolumeClaim) {
 	a.podsSeen = a.version
 }
 
-// releaseVolumes is the controller's upkeep: it deletes the pod on a PVC that is being deleted, when the product lets it.
+// releaseVolumes is the controller's upkeep: it deletes the pod on a PVC that is being deleted, when the
+// product lets it.
 func (c *cluster) releaseVolumes(r agops.Report) {
 	for _, n := range slices.Backward(c.nodes) {
 		if !n.doomed || n.terminating || r.VolumeHold(n.name) != (agops.Hold{}) {
 			continue
 		}
 		if only := c.check.onlyOn(n); only > 0 && n != c.primary() {
-			c.violation("I4: the pod of %s is deleted with its volume, which alone has %d acknowledged commits", n.name, only)
+			c.violation("I4: the pod of %s is deleted with its volume, which alone has %d acknowledged commits",
+				n.name, only)
 		}
 		n.deletePod()
 		return
@@ -126,11 +136,14 @@ func (c *cluster) releaseVolumes(r agops.Report) {
 // doomedVolume says which PVC is still being deleted although every machine is there, or "".
 func (c *cluster) doomedVolume() string {
 	i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.doomed })
-	if i < 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.gone }) || !slices.ContainsFunc(c.nodes, (*node).keepsData) {
+	if i < 0 ||
+		slices.ContainsFunc(c.nodes, func(n *node) bool { return n.gone }) ||
+		!slices.ContainsFunc(c.nodes, (*node).keepsData) {
 		return ""
 	}
 	return "the PVC of " + c.nodes[i].name + " is still being deleted"
 }
 
-// keepsData tells whether the node has databases on a volume that stays. Without such a node the product waits for a person.
+// keepsData tells whether the node has databases on a volume that stays. Without such a node the product
+// waits for a person.
 func (n *node) keepsData() bool { return !n.doomed && n.c.topology.modes[n.index] != witness }

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// In the commit rule the empty replica would have to answer, and the group would stay blocked: the primary never returns.
+// In the commit rule the empty replica would have to answer, and the group would stay blocked: the
+// primary never returns.
 func TestLostVolume_TheOtherReplicaTakesOverDuringTheSeeding(t *testing.T) {
 	t.Parallel()
 	for _, what := range []string{"lose-volume", "delete-pvc", "wipe-volume"} {
@@ -30,7 +31,8 @@ func TestLostVolume_TheOtherReplicaTakesOverDuringTheSeeding(t *testing.T) {
 	}
 }
 
-// The replica leaves the commit rule while it has no volume at all, as when its node is gone and a person has yet to decide.
+// The replica leaves the commit rule while it has no volume at all, as when its node is gone and a person
+// has yet to decide.
 func TestLostVolume_TheOtherReplicaTakesOverBeforeThereIsANewVolume(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2,
@@ -52,10 +54,16 @@ func TestLostVolume_IsReplacedInEveryTopology(t *testing.T) {
 			for _, who := range slices.Compact([]int{0, 1, len(top.modes) - 1}) {
 				t.Run(fmt.Sprintf("%s/%s/%d", top.name, what, who), func(t *testing.T) {
 					t.Parallel()
-					p := ordinaryWith(2, fault{at: quiet + 10*time.Second, what: what, who: fmt.Sprintf("node:%d", who), length: 20 * time.Second})
+					p := ordinaryWith(2, fault{
+						at:     quiet + 10*time.Second,
+						what:   what,
+						who:    fmt.Sprintf("node:%d", who),
+						length: 20 * time.Second,
+					})
 					p.topology = top
 					r := simulate(t, p, passwords(t), testing.Verbose())
-					if replaced := r.seen.Replicas[who].Pod.PVCUID; r.failed() || replaced != fmt.Sprintf("pvc-ag1-%d-1", who) {
+					if replaced := r.seen.Replicas[who].Pod.PVCUID; r.failed() ||
+						replaced != fmt.Sprintf("pvc-ag1-%d-1", who) {
 						t.Errorf("the PVC is %s\n%s", replaced, r.text())
 					}
 				})
@@ -68,7 +76,11 @@ func TestLostVolume_IsReplacedInEveryTopology(t *testing.T) {
 func TestLostVolume_AllPVCsAreDeletedUnderRunningPods(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2,
-		fault{at: quiet, what: "delete-pvc", who: "node:0"}, fault{at: quiet, what: "delete-pvc", who: "node:1"}, fault{at: quiet, what: "delete-pvc", who: "node:2"})
+		fault{at: quiet, what: "delete-pvc", who: "node:0"}, fault{at: quiet, what: "delete-pvc", who: "node:1"}, fault{
+			at:   quiet,
+			what: "delete-pvc",
+			who:  "node:2",
+		})
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	for i, x := range r.seen.Replicas {
 		if want := fmt.Sprintf("pvc-ag1-%d-1", i); x.Pod.PVCUID != want {
@@ -80,7 +92,8 @@ func TestLostVolume_AllPVCsAreDeletedUnderRunningPods(t *testing.T) {
 	}
 }
 
-// Neither can leave the commit rule: the primary alone is no majority. Under Required writes wait for the first new copy.
+// Neither can leave the commit rule: the primary alone is no majority. Under Required writes wait for the
+// first new copy.
 func TestLostVolume_BothSecondariesAtOnce(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)

@@ -52,17 +52,27 @@ func (n *node) startManager() (*manager, error) {
 		api.released = &releasedView{}
 	}
 	loops, err := instance.NewLoops(instance.Ports{
-		Options: n.c.options, Config: n.c.config, Identity: n.identity(),
-		Nonce: n.nonce(), Omit: omit, Before: n.runBefore(), BootID: n.bootID(),
+		Options:  n.c.options,
+		Config:   n.c.config,
+		Identity: n.identity(),
+		Nonce:    n.nonce(),
+		Omit:     omit,
+		Before:   n.runBefore(),
+		BootID:   n.bootID(),
 		Clock: func() lease.Instant {
 			now := n.host.local()
 			return lease.Instant{Mono: now.Sub(began), Wall: now.Round(0).Add(time.Duration(n.host.wall.Load()))}
 		},
-		Dial: m.dial, Spool: n.c.backups.ports(m.proc, n),
-		API: api, Peers: peers{m}, Reach: m.reach, Delay: m.stagger,
+		Dial:          m.dial,
+		Spool:         n.c.backups.ports(m.proc, n),
+		API:           api,
+		Peers:         peers{m},
+		Reach:         m.reach,
+		Delay:         m.stagger,
 		CountsChanges: n.c.faults.plan.rest > 0 && !n.released && !n.of020,
-		Remembered:    n.remembered(), Remember: n.remember,
-		Log: slog.New(teller{w: w, who: m.name}),
+		Remembered:    n.remembered(),
+		Remember:      n.remember,
+		Log:           slog.New(teller{w: w, who: m.name}),
 	})
 	if err != nil {
 		return nil, err
@@ -202,10 +212,15 @@ func askManager[T any](ctx context.Context, from *proc, n *node, do func(manager
 }
 
 // Failsafe asks another manager whether the holder may keep writing without the API server.
-func (p peers) Failsafe(ctx context.Context, to managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	return askManager(ctx, p.m.proc, p.m.node.c.node(to.Name), func(h managerapi.Handler) (managerapi.FailsafeAnswer, error) {
-		return h.Failsafe(ctx, r)
-	})
+func (p peers) Failsafe(
+	ctx context.Context,
+	to managerapi.Peer,
+	r managerapi.FailsafeRequest,
+) (managerapi.FailsafeAnswer, error) {
+	return askManager(ctx, p.m.proc, p.m.node.c.node(to.Name),
+		func(h managerapi.Handler) (managerapi.FailsafeAnswer, error) {
+			return h.Failsafe(ctx, r)
+		})
 }
 
 // Tell passes on what was seen (R4).
@@ -231,7 +246,11 @@ func (p peers) Databases(ctx context.Context, to managerapi.Peer) (ag.DatabaseRe
 }
 
 // Database asks what its server has under a name.
-func (p peers) Database(ctx context.Context, to managerapi.Peer, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+func (p peers) Database(
+	ctx context.Context,
+	to managerapi.Peer,
+	r managerapi.DatabaseRequest,
+) (ag.PeerDatabase, error) {
 	return askServer(ctx, p.m, to, func(ctx context.Context, h managerapi.Handler) (ag.PeerDatabase, error) {
 		return h.Database(ctx, r)
 	})
@@ -248,11 +267,21 @@ func (p peers) BackupFacts(ctx context.Context, to managerapi.Peer) (managerapi.
 }
 
 // askServer is a question to another manager whose answer takes a session of its own.
-func askServer[T any](ctx context.Context, m *manager, to managerapi.Peer, ask func(context.Context, managerapi.Handler) (T, error)) (answer T, err error) {
+func askServer[T any](
+	ctx context.Context,
+	m *manager,
+	to managerapi.Peer,
+	ask func(context.Context, managerapi.Handler) (T, error),
+) (answer T, err error) {
 	return askServerOf(ctx, m.proc, m.node.c.node(to.Name), ask)
 }
 
-func askServerOf[T any](ctx context.Context, m *proc, n *node, ask func(context.Context, managerapi.Handler) (T, error)) (answer T, err error) {
+func askServerOf[T any](
+	ctx context.Context,
+	m *proc,
+	n *node,
+	ask func(context.Context, managerapi.Handler) (T, error),
+) (answer T, err error) {
 	if n == nil {
 		return answer, errRefused
 	}

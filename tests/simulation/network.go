@@ -75,7 +75,15 @@ type delay struct {
 
 // call asks the process that target names at the moment of arrival. do runs there with mu held,
 // whether the caller still waits or not. It takes mu.
-func (p *proc) call(ctx context.Context, to *host, station int, k kind, extra func() delay, target func() *proc, do func(reply)) (any, error) {
+func (p *proc) call(
+	ctx context.Context,
+	to *host,
+	station int,
+	k kind,
+	extra func() delay,
+	target func() *proc,
+	do func(reply),
+) (any, error) {
 	w := p.w
 	if !p.gate() {
 		return nil, errGone

@@ -70,7 +70,8 @@ type node struct {
 	resumed bool
 	// refused: its server has refused a FAILOVER that a person typed.
 	refused atomic.Bool
-	// failedOver is when a person has sent FAILOVER; late: it became PRIMARY by that long after the answer had timed out.
+	// failedOver is when a person has sent FAILOVER; late: it became PRIMARY by that long after the
+	// answer had timed out.
 	failedOver time.Duration
 	late       bool
 	forcedAt   time.Duration
@@ -111,7 +112,11 @@ func (n *node) startContainer() {
 		return
 	}
 	n.syncPod()
-	up := within(w.draw(counter{from: n.managerStation(), to: n.sqlStation(), what: kindOther}), time.Second, 4*time.Second)
+	up := within(w.draw(counter{
+		from: n.managerStation(),
+		to:   n.sqlStation(),
+		what: kindOther,
+	}), time.Second, 4*time.Second)
 	if fresh {
 		up += n.firstTakes
 	}
@@ -187,7 +192,11 @@ func (n *node) containerEnded(reason string, code int32) {
 	}
 	n.manager.kill()
 	n.ended = &corev1.ContainerStateTerminated{
-		ContainerID: n.containerID(), Reason: reason, ExitCode: code, StartedAt: metav1.NewTime(n.startedAt), FinishedAt: metav1.NewTime(n.host.local()),
+		ContainerID: n.containerID(),
+		Reason:      reason,
+		ExitCode:    code,
+		StartedAt:   metav1.NewTime(n.startedAt),
+		FinishedAt:  metav1.NewTime(n.host.local()),
 	}
 	n.syncPod()
 	n.crashes++
@@ -199,7 +208,14 @@ func (n *node) containerEnded(reason string, code int32) {
 // syncPod is the kubelet telling the API server, again and again until it is told; mu is held.
 func (n *node) syncPod() {
 	w := n.c.w
-	w.after(within(w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}), 20*time.Millisecond, 800*time.Millisecond), n.tellPod)
+	w.after(
+		within(
+			w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}),
+			20*time.Millisecond,
+			800*time.Millisecond,
+		),
+		n.tellPod,
+	)
 }
 
 func (n *node) tellPod() {
@@ -212,9 +228,15 @@ func (n *node) tellPod() {
 		return
 	}
 	a.changePod(n.name, func(p *corev1.Pod) {
-		s := corev1.ContainerStatus{Name: v1alpha1.ContainerName, RestartCount: int32(max(0, n.containers-1)), ContainerID: n.containerID()} //nolint:gosec // small
+		s := corev1.ContainerStatus{
+			Name:         v1alpha1.ContainerName,
+			RestartCount: int32(max(0, n.containers-1)),
+			ContainerID:  n.containerID(),
+		} //nolint:gosec // small
 		if n.alive() {
-			s.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(n.startedAt.Truncate(time.Second))}
+			s.State.Running = &corev1.ContainerStateRunning{
+				StartedAt: metav1.NewTime(n.startedAt.Truncate(time.Second)),
+			}
 			s.LastTerminationState.Terminated = n.ended
 		} else {
 			s.State.Terminated = n.ended
@@ -258,7 +280,13 @@ func (n *node) powerOn() {
 	n.host.off = false
 	n.boot++
 	w.fact(n.name, "machine is on, boot %d", n.boot)
-	n.ended = &corev1.ContainerStateTerminated{ContainerID: n.containerID(), Reason: "Unknown", ExitCode: 255, StartedAt: metav1.NewTime(n.startedAt), FinishedAt: metav1.NewTime(n.host.local())}
+	n.ended = &corev1.ContainerStateTerminated{
+		ContainerID: n.containerID(),
+		Reason:      "Unknown",
+		ExitCode:    255,
+		StartedAt:   metav1.NewTime(n.startedAt),
+		FinishedAt:  metav1.NewTime(n.host.local()),
+	}
 	var register func()
 	register = func() {
 		a := n.c.api
@@ -281,8 +309,11 @@ func (n *node) powerOn() {
 // podObject is the pod before its first container.
 func (n *node) podObject() *corev1.Pod {
 	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: namespace, Name: n.name, UID: types.UID(n.podUID), ResourceVersion: "1",
-		Labels: map[string]string{v1alpha1.LabelAG: groupName},
+		Namespace:       namespace,
+		Name:            n.name,
+		UID:             types.UID(n.podUID),
+		ResourceVersion: "1",
+		Labels:          map[string]string{v1alpha1.LabelAG: groupName},
 	}}
 	p.Spec.NodeName = n.name
 	p.Spec.Containers = []corev1.Container{{Name: v1alpha1.ContainerName}}
@@ -291,7 +322,13 @@ func (n *node) podObject() *corev1.Pod {
 }
 
 func (n *node) claimObject() *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v1alpha1.VolumeData + "-" + n.name, UID: types.UID(n.pvc)}}
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace,
+			Name:      v1alpha1.VolumeData + "-" + n.name,
+			UID:       types.UID(n.pvc),
+		},
+	}
 }
 
 // identity of the node's pod.

@@ -31,47 +31,108 @@ func ordinaryIngredients() []ingredient {
 	const s = time.Second
 	return []ingredient{
 		{name: "crash", percent: 20, draw: func(d dice) []fault { return []fault{{what: "kill", who: d.replica()}} }},
-		{name: "crash inside a commit or a promotion", percent: 4, draw: func(d dice) []fault {
-			return []fault{{what: "crash-at", who: d.replica(), other: d.oneOf("commit", "harden", "propose", "configure", "promote", "promoted")}}
-		}},
+		{
+			name:    "crash inside a commit or a promotion",
+			percent: 4,
+			draw: func(d dice) []fault {
+				return []fault{{
+					what:  "crash-at",
+					who:   d.replica(),
+					other: d.oneOf("commit", "harden", "propose", "configure", "promote", "promoted"),
+				}}
+			},
+		},
 		{name: "power cut", percent: 10, draw: lasting(15*s, 70*s, "poweroff")},
-		{name: "machine that never returns", percent: 2, draw: func(d dice) []fault {
-			if len(d.topology.modes) == 1 {
-				return nil
-			}
-			return []fault{{what: "never", who: d.replica()}}
-		}},
+		{
+			name:    "machine that never returns",
+			percent: 2,
+			draw: func(d dice) []fault {
+				if len(d.topology.modes) == 1 {
+					return nil
+				}
+				return []fault{{what: "never", who: d.replica()}}
+			},
+		},
 		{name: "hanging process", percent: 6, draw: lasting(s, 45*s, "freeze", "freeze-sql", "freeze-manager")},
 		{name: "isolated machine", percent: 10, draw: lasting(3*s, 60*s, "isolate")},
 		{name: "machine without the control plane", percent: 7, draw: lasting(5*s, 60*s, "cut-control")},
-		{name: "broken path between two replicas", percent: 10, draw: func(d dice) []fault {
-			return []fault{{what: d.oneOf("cut-endpoint", "sever", "one-way"), who: d.replica(), other: d.secondary(), length: span(d.Rand, 2*s, 60*s)}}
-		}},
-		{name: "reset connections", percent: 6, draw: func(d dice) []fault { return []fault{{what: "reset", who: d.replica()}} }},
-		{name: "primary without replication traffic", percent: 7, draw: func(d dice) []fault {
-			return []fault{{what: d.oneOf("cut-endpoints", "cast-off"), who: "primary", length: d.sometimesMinutes()}}
-		}},
-		{name: "all replicas cut from each other", percent: 4, draw: func(d dice) []fault {
-			return []fault{{what: d.oneOf("cut-all-endpoints", "cut-all-replicas"), length: d.sometimesMinutes()}}
-		}},
-		{name: "API server in trouble", percent: 16, draw: func(d dice) []fault {
-			return []fault{{what: d.oneOf("api-away", "api-chaos", "stale-reads"), length: span(d.Rand, 2*s, 60*s)}}
-		}},
-		{name: "controller in trouble", percent: 12, draw: func(d dice) []fault {
-			if d.IntN(3) == 0 {
-				return []fault{{what: "kill-controller"}}
-			}
-			return []fault{{what: d.oneOf("freeze-controller", "cut-controller"), who: "leader", length: span(d.Rand, s, 45*s)}}
-		}},
-		{name: "deleted pod", percent: 14, draw: func(d dice) []fault { return []fault{{what: "delete-pod", who: d.replica()}} }},
+		{
+			name:    "broken path between two replicas",
+			percent: 10,
+			draw: func(d dice) []fault {
+				return []fault{{
+					what:   d.oneOf("cut-endpoint", "sever", "one-way"),
+					who:    d.replica(),
+					other:  d.secondary(),
+					length: span(d.Rand, 2*s, 60*s),
+				}}
+			},
+		},
+		{
+			name:    "reset connections",
+			percent: 6,
+			draw:    func(d dice) []fault { return []fault{{what: "reset", who: d.replica()}} },
+		},
+		{
+			name:    "primary without replication traffic",
+			percent: 7,
+			draw: func(d dice) []fault {
+				return []fault{{
+					what:   d.oneOf("cut-endpoints", "cast-off"),
+					who:    "primary",
+					length: d.sometimesMinutes(),
+				}}
+			},
+		},
+		{
+			name:    "all replicas cut from each other",
+			percent: 4,
+			draw: func(d dice) []fault {
+				return []fault{{what: d.oneOf("cut-all-endpoints", "cut-all-replicas"), length: d.sometimesMinutes()}}
+			},
+		},
+		{
+			name:    "API server in trouble",
+			percent: 16,
+			draw: func(d dice) []fault {
+				return []fault{{what: d.oneOf("api-away", "api-chaos", "stale-reads"), length: span(d.Rand, 2*s, 60*s)}}
+			},
+		},
+		{
+			name:    "controller in trouble",
+			percent: 12,
+			draw: func(d dice) []fault {
+				if d.IntN(3) == 0 {
+					return []fault{{what: "kill-controller"}}
+				}
+				return []fault{{
+					what:   d.oneOf("freeze-controller", "cut-controller"),
+					who:    "leader",
+					length: span(d.Rand, s, 45*s),
+				}}
+			},
+		},
+		{
+			name:    "deleted pod",
+			percent: 14,
+			draw:    func(d dice) []fault { return []fault{{what: "delete-pod", who: d.replica()}} },
+		},
 		{name: "evicted pod", percent: 8, draw: lasting(5*s, 45*s, "evict")},
-		{name: "two secondaries evicted ten seconds apart", percent: 6, draw: func(d dice) []fault {
-			return []fault{
-				{what: "evict", who: "secondary:0", length: span(d.Rand, s, 20*s)},
-				{what: "evict", who: "secondary:1", length: span(d.Rand, s, 20*s), at: 10 * s},
-			}
-		}},
-		{name: "switchover", percent: 18, draw: func(d dice) []fault { return []fault{{what: "move", who: d.secondary()}} }},
+		{
+			name:    "two secondaries evicted ten seconds apart",
+			percent: 6,
+			draw: func(d dice) []fault {
+				return []fault{
+					{what: "evict", who: "secondary:0", length: span(d.Rand, s, 20*s)},
+					{what: "evict", who: "secondary:1", length: span(d.Rand, s, 20*s), at: 10 * s},
+				}
+			},
+		},
+		{
+			name:    "switchover",
+			percent: 18,
+			draw:    func(d dice) []fault { return []fault{{what: "move", who: d.secondary()}} },
+		},
 		{name: "machine that reaches only the API server", percent: 4, draw: lasting(5*s, 90*s, "only-api")},
 		{name: "drained node", percent: 10, draw: drainFaults},
 		lostVolume(),
@@ -100,7 +161,11 @@ type dice struct {
 func (p plan) dice(stream string) dice {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(stream))
-	return dice{Rand: rand.New(rand.NewPCG(mix(p.seed), h.Sum64())), topology: p.topology, seed: p.seed} //nolint:gosec // a schedule, no secret
+	return dice{
+		Rand:     rand.New(rand.NewPCG(mix(p.seed), h.Sum64())),
+		topology: p.topology,
+		seed:     p.seed,
+	} //nolint:gosec // a schedule, no secret
 }
 
 func (d dice) oneOf(texts ...string) string { return texts[d.IntN(len(texts))] }
@@ -124,7 +189,8 @@ func (d dice) sometimesMinutes() time.Duration {
 
 // aim makes a fault strike just after a step by which the product answers another one.
 func (d dice) aim(f *fault) {
-	f.aim = d.oneOf("grant", "grant", "rule", "phase", "phase failover/promoting", "role PRIMARY", "role RESOLVING", "record", "alter", "altered", "failover", "offline")
+	f.aim = d.oneOf("grant", "grant", "rule", "phase", "phase failover/promoting", "role PRIMARY", "role RESOLVING",
+		"record", "alter", "altered", "failover", "offline")
 	f.nth, f.delay = 1+d.IntN(2), span(d.Rand, 0, 60*time.Millisecond)
 	if d.IntN(3) == 0 {
 		f.delay = span(d.Rand, 0, 3*time.Second)
@@ -145,8 +211,16 @@ func ordinaryTopology(seed uint64) topology {
 // ordinaryWith is a plan of the class with these faults, on servers that behave as documented.
 func ordinaryWith(seed uint64, faults ...fault) plan {
 	p := plan{
-		class: classOrdinary, seed: seed, topology: ordinaryTopology(seed), timings: engine.DefaultTimings(),
-		hold: 300, threshold: 30, people: people{drawn: true}, strict: true, faults: faults, heal: quiet,
+		class:     classOrdinary,
+		seed:      seed,
+		topology:  ordinaryTopology(seed),
+		timings:   engine.DefaultTimings(),
+		hold:      300,
+		threshold: 30,
+		people:    people{drawn: true},
+		strict:    true,
+		faults:    faults,
+		heal:      quiet,
 	}
 	for _, f := range faults {
 		over := f.at + f.length + time.Second
@@ -163,7 +237,8 @@ func ordinaryWith(seed uint64, faults ...fault) plan {
 // aimedWithin is how long a schedule waits at least for the event at which a fault is aimed.
 const aimedWithin = 35 * time.Second
 
-// ordinaryPlan draws a plan of the class: three to five moments of trouble, so close that most meet a group that is still recovering.
+// ordinaryPlan draws a plan of the class: three to five moments of trouble, so close that most meet a
+// group that is still recovering.
 func ordinaryPlan(seed uint64) plan {
 	p := ordinaryWith(seed)
 	d := p.dice("moments")

@@ -16,7 +16,11 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 	drawn := map[string]bool{}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		p := ordinaryPlan(seed)
-		if p.topology.k != nil || p.topology.require || p.topology.none || p.people != (people{drawn: true}) || len(p.released)+len(p.of020) > 0 {
+		if p.topology.k != nil ||
+			p.topology.require ||
+			p.topology.none ||
+			p.people != (people{drawn: true}) ||
+			len(p.released)+len(p.of020) > 0 {
 			t.Fatalf("seed %d has other settings than the default, or other managers: %+v", seed, p)
 		}
 		if p.topology.name == topologies()[threeSync].name {
@@ -30,16 +34,21 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 		}
 	}
 	if three != seeds/2 || forMinutes < seeds/20 {
-		t.Errorf("of %d schedules %d have three replicas, and %d a cut that lasts for minutes", seeds, three, forMinutes)
+		t.Errorf("of %d schedules %d have three replicas, and %d a cut that lasts for minutes",
+			seeds, three, forMinutes)
 	}
-	for _, what := range []string{"kill", "poweroff", "cut-endpoints", "cut-all-endpoints", "api-away", "delete-pod", "evict", "cordon", "drain", "move"} {
+	for _, what := range []string{
+		"kill", "poweroff", "cut-endpoints", "cut-all-endpoints", "api-away", "delete-pod", "evict", "cordon", "drain",
+		"move",
+	} {
 		if !drawn[what] {
 			t.Errorf("no schedule has the fault %s", what)
 		}
 	}
 }
 
-// Without both secondaries k falls to 0. It is recorded again soon after they are back, or no failover would be possible.
+// Without both secondaries k falls to 0. It is recorded again soon after they are back, or no failover
+// would be possible.
 func TestTheCommitRuleReturnsWithEvictedSecondaries(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2,
@@ -56,7 +65,8 @@ func TestStrictHealingNoticesACopyThatDoesNotFollow(t *testing.T) {
 	p := ordinaryWith(2, fault{at: quiet, what: "hand-suspend", who: "node:1"})
 	p.limit = p.heal + time.Minute
 	r := simulate(t, p, passwords(t), testing.Verbose())
-	if want := "I3, healing: 1m0s after all faults ended, the copies on ag1-1 are [NOT SYNCHRONIZING, SYNCHRONIZED]"; !slices.Equal(r.violations, []string{want}) {
+	if want := "I3, healing: 1m0s after all faults ended, the copies on ag1-1 are [NOT " +
+		"SYNCHRONIZING, SYNCHRONIZED]"; !slices.Equal(r.violations, []string{want}) {
 		t.Errorf("want %q\n%s", want, r.text())
 	}
 }

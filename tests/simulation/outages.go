@@ -14,7 +14,8 @@ import (
 type outage struct {
 	database string
 	from, to time.Duration
-	// own is the part in which the server that ended it was promoted or recovered this database. Abandoned attempts do not count.
+	// own is the part in which the server that ended it was promoted or recovered this database.
+	// Abandoned attempts do not count.
 	own time.Duration
 	by  *node
 }
@@ -56,12 +57,15 @@ func (o *outages) answered(wr *writer, sent time.Duration, committed bool) {
 
 // list gives those that have ended, with the servers' own work. A recovery during a promotion counts once.
 func (o *outages) list() []outage {
-	work := slices.SortedFunc(slices.Values(o.k.work.finished), func(a, b piece) int { return cmp.Compare(a.from, b.from) })
+	work := slices.SortedFunc(slices.Values(o.k.work.finished), func(a, b piece) int {
+		return cmp.Compare(a.from, b.from)
+	})
 	for i := range o.ended {
 		x := &o.ended[i]
 		counted := x.from
 		for _, p := range work {
-			if p.node == x.by && (p.Kind == engine.WorkPromotion || (p.Kind == engine.WorkRecovery && p.Database == x.database)) {
+			if p.node == x.by &&
+				(p.Kind == engine.WorkPromotion || (p.Kind == engine.WorkRecovery && p.Database == x.database)) {
 				x.own += max(0, min(p.to, x.to)-max(p.from, counted))
 				counted = max(counted, p.to)
 			}

@@ -39,7 +39,9 @@ func (i *injector) sendForce(n *node) bool {
 	}
 	i.c.w.after(patience, forget)
 	k.byHand = true
-	i.sql(n, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
+	i.sql(n,
+		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
+			"ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 	return true
 }
 
@@ -55,7 +57,11 @@ func (i *injector) forceByHand(n *node) {
 		}
 		i.moves++
 		i.c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID: fmt.Sprintf("force-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: n.name, AllowDataLoss: true, By: "somebody",
+			ID:            fmt.Sprintf("force-%d", i.moves),
+			Kind:          v1alpha1.RequestFailover,
+			Target:        n.name,
+			AllowDataLoss: true,
+			By:            "somebody",
 		}.String())
 	})
 }
@@ -63,8 +69,9 @@ func (i *injector) forceByHand(n *node) {
 // outlawed tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
 func (n *node) outlawed() bool { return n.outlaw && n.server != nil && n.server.role == "PRIMARY" }
 
-// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, or after another promotion, beside the
-// holder of the Lease; or an old primary restarts with clusterType NONE, where SQL Server makes it PRIMARY again.
+// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, or after
+// another promotion, beside the holder of the Lease; or an old primary restarts with clusterType NONE,
+// where SQL Server makes it PRIMARY again.
 // Until a controller gives this replica the Lease its promotion is nobody's: then it is compared like any other,
 // and no loss is accepted. mu is held.
 func (k *checker) stragglesIn(n *node) bool {
@@ -72,7 +79,8 @@ func (k *checker) stragglesIn(n *node) bool {
 	n.failedOver = 0
 	a, _ := state.Decode(k.c.api.lease, "")
 	byItself := k.c.topology.none && a.Holder.Replica != ""
-	if a.Holder.Replica == n.name || (!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
+	if a.Holder.Replica == n.name ||
+		(!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
 		return false
 	}
 	n.outlaw = true

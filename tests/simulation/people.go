@@ -64,7 +64,9 @@ func drawPeople(r *rand.Rand, p *plan) {
 	if n > 1 && r.IntN(2) == 0 {
 		drawForce(r, p)
 	}
-	for at := quiet + span(r, 0, 120*time.Second); at < p.heal-20*time.Second; at += span(r, 60*time.Second, 300*time.Second) {
+	for at := quiet + span(r, 0, 120*time.Second); at < p.heal-20*time.Second; at += span(
+		r, 60*time.Second, 300*time.Second,
+	) {
 		p.hit(fault{at: at, what: "stale-reads", length: span(r, 10*time.Second, 100*time.Second)})
 	}
 }
@@ -75,14 +77,25 @@ func drawLoss(r *rand.Rand, p *plan) {
 	at := quiet + span(r, 20*time.Second, 120*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "primary", length: span(r, 50*time.Second, 80*time.Second)})
 	at += span(r, 30*time.Second, 50*time.Second)
-	p.hit(fault{at: at, what: "poweroff", who: "primary", length: p.people.lossAfter + span(r, 20*time.Second, 150*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "poweroff",
+		who:    "primary",
+		length: p.people.lossAfter + span(r, 20*time.Second, 150*time.Second),
+	})
 }
 
 // drawForce cuts the primary off together with a peer, lets a person force a replica on the other
 // side, and ends that one's container within a minute.
 func drawForce(r *rand.Rand, p *plan) {
 	at := quiet + span(r, 0, 200*time.Second)
-	p.hit(fault{at: at, what: "island", who: "primary", other: someSecondary(r, p), length: span(r, 60*time.Second, 200*time.Second)})
+	p.hit(fault{
+		at:     at,
+		what:   "island",
+		who:    "primary",
+		other:  someSecondary(r, p),
+		length: span(r, 60*time.Second, 200*time.Second),
+	})
 	at += span(r, 2*time.Second, 50*time.Second)
 	p.hit(fault{at: at, what: []string{"hand-force", "hand-force", "order-force"}[r.IntN(3)], who: "outside"})
 	at += span(r, time.Second, time.Minute)
@@ -132,8 +145,8 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 	i.during(d, func() {}, reached)
 }
 
-// peerTells reports whether the island's primary can learn of a later grant without the API server: from the manager of a
-// synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
+// peerTells reports whether the island's primary can learn of a later grant without the API server: from the manager of
+// a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
 func (i *injector) peerTells(l *island) bool {
 	present := func(n *node) bool { return !n.released && !n.of020 && !n.of030 }
 	return present(l.nodes[0]) && slices.ContainsFunc(i.c.nodes, func(n *node) bool {
@@ -214,7 +227,8 @@ func (k *checker) begun(op *ag.Operation) {
 	}
 	k.lastForced = op.Target
 	k.lag.byPolicy = op.RequestID == ""
-	if op.RequestID != "" { // a person's order may begin long after it was given, when other promotions have come between
+	// a person's order may begin long after it was given, when other promotions have come between
+	if op.RequestID != "" {
 		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
 			l.forced = true
 		}

@@ -39,7 +39,8 @@ type plan struct {
 	backups *backupPlan
 	// size is nil where servers do everything at once.
 	size *size
-	// rest is the longest rest of the group: rest.go. With 0 the controllers have no watches, and only make a pass every 2 s.
+	// rest is the longest rest of the group: rest.go. With 0 the controllers have no watches, and only
+	// make a pass every 2 s.
 	rest time.Duration
 	// firstStart is how long servers on blank volumes take longer than others.
 	firstStart time.Duration
@@ -113,7 +114,9 @@ func newPlan(seed uint64) plan {
 		draw020(rand.New(rand.NewPCG(seed, 0x020)), &p) //nolint:gosec // a schedule, no secret
 	}
 	if seed > seedsBeforeTasks && len(p.released) == 0 { // managers of 0.1.0 leave it to a login that may not
-		p.readings.GroupNeedsSysadmin = rand.New(rand.NewPCG(seed, 0x7a5c)).IntN(2) == 0 //nolint:gosec // a schedule, no secret
+		p.readings.GroupNeedsSysadmin = rand.New(rand.NewPCG(seed, 0x7a5c)).
+			IntN(2) ==
+			0 //nolint:gosec // a schedule, no secret
 	}
 	if seed > seedsBeforeWaits {
 		drawWaits(rand.New(rand.NewPCG(seed, 0x4a17)), &p) //nolint:gosec // a schedule, no secret
@@ -146,7 +149,16 @@ func newPlan(seed uint64) plan {
 func drawPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0x5eed)) //nolint:gosec // a schedule, no secret
 	all := topologies()
-	p := plan{class: classMixed, seed: seed, topology: all[seed%uint64(len(all))], heal: healAt, end: endAt, limit: limitAt, hold: 300, threshold: 30}
+	p := plan{
+		class:     classMixed,
+		seed:      seed,
+		topology:  all[seed%uint64(len(all))],
+		heal:      healAt,
+		end:       endAt,
+		limit:     limitAt,
+		hold:      300,
+		threshold: 30,
+	}
 	if seed%16 == 15 {
 		return singleFault(r, p)
 	}
@@ -167,10 +179,14 @@ func drawPlan(seed uint64) plan {
 	}
 	p.faults = drawFaults(r, p)
 	if seed > plainSeeds {
-		p.faults = append(p.faults, drawOthers(rand.New(rand.NewPCG(seed, 0x07e5)), p)...) //nolint:gosec // a schedule, no secret
+		p.faults = append(
+			p.faults,
+			drawOthers(rand.New(rand.NewPCG(seed, 0x07e5)), p)...) //nolint:gosec // a schedule, no secret
 	}
 	if seed > seedsBeforeSwaps {
-		p.faults = append(p.faults, drawSwaps(rand.New(rand.NewPCG(seed, 0x5a9)), p)...) //nolint:gosec // a schedule, no secret
+		p.faults = append(
+			p.faults,
+			drawSwaps(rand.New(rand.NewPCG(seed, 0x5a9)), p)...) //nolint:gosec // a schedule, no secret
 	}
 	return p
 }
@@ -207,8 +223,11 @@ const seedsBeforePositions = 22_000
 // drawPositions lets an old primary's position say more or less than what others have of its log,
 // and moves the primary more often.
 func drawPositions(r *rand.Rand, p *plan) {
-	p.readings.OfflineWrites, p.readings.HardenedIsLeast, p.readings.HeldAfterForce = r.IntN(3) > 0, r.IntN(2) == 0, r.IntN(2) == 0
-	for at := quiet + span(r, 0, 60*time.Second); at < p.heal-30*time.Second; at += span(r, 40*time.Second, 150*time.Second) {
+	p.readings.OfflineWrites, p.readings.HardenedIsLeast, p.readings.HeldAfterForce = r.IntN(3) > 0, r.IntN(2) == 0,
+		r.IntN(2) == 0
+	for at := quiet + span(r, 0, 60*time.Second); at < p.heal-30*time.Second; at += span(
+		r, 40*time.Second, 150*time.Second,
+	) {
 		p.faults = append(p.faults, fault{at: at, what: "move", who: someSecondary(r, p)})
 	}
 }
@@ -225,7 +244,8 @@ func drawLogBackups(r *rand.Rand, p *plan) {
 	}
 }
 
-// seedsBeforeLapses is the last seed in which a lapsed write lease and too few secondaries close a database for all its sessions.
+// seedsBeforeLapses is the last seed in which a lapsed write lease and too few secondaries close a
+// database for all its sessions.
 const seedsBeforeLapses = 50_000
 
 // drawLapses draws what happens to clients then, and what the views may leave out.
@@ -234,7 +254,8 @@ func drawLapses(r *rand.Rand, p *plan) {
 	x := &p.readings
 	x.LapseResolves, x.LapseSparesSessions = seldom(), seldom()
 	x.UnmetWaits, x.RaiseSparesWaiting, x.AddIs988 = seldom(), seldom(), seldom()
-	x.OwnConnectionUnknown, x.SeedingNamesServer, x.HidesCopies, x.RemovedRestoring = seldom(), seldom(), seldom(), seldom()
+	x.OwnConnectionUnknown, x.SeedingNamesServer, x.HidesCopies, x.RemovedRestoring = seldom(), seldom(), seldom(),
+		seldom()
 }
 
 // seedsBeforeWaking is the last seed that does not aim at a paused primary which wakes up after a failover.
@@ -270,8 +291,10 @@ func drawSwaps(r *rand.Rand, p plan) []fault {
 		a := r.IntN(n)
 		b := (a + 1 + r.IntN(n-1)) % n
 		faults = append(faults, fault{
-			at: quiet + time.Duration(r.Int64N(int64(p.heal-quiet))), what: "swap-volumes",
-			who: fmt.Sprintf("node:%d", a), other: fmt.Sprintf("node:%d", b),
+			at:     quiet + time.Duration(r.Int64N(int64(p.heal-quiet))),
+			what:   "swap-volumes",
+			who:    fmt.Sprintf("node:%d", a),
+			other:  fmt.Sprintf("node:%d", b),
 			length: 10*time.Second + time.Duration(r.Int64N(int64(150*time.Second))),
 		})
 	}
@@ -282,7 +305,8 @@ func drawSwaps(r *rand.Rand, p plan) []fault {
 func drawOthers(r *rand.Rand, p plan) []fault {
 	n := len(p.topology.modes)
 	var faults []fault
-	for at := quiet + time.Duration(r.Int64N(int64(30*time.Second))); at < p.heal-30*time.Second; at += 20*time.Second + time.Duration(r.Int64N(int64(160*time.Second))) {
+	for at := quiet + time.Duration(r.Int64N(int64(30*time.Second))); at < p.heal-30*time.Second; at += 20*time.Second +
+		time.Duration(r.Int64N(int64(160*time.Second))) {
 		f := fault{at: at, what: "delete-pod"}
 		switch k := r.IntN(10); {
 		case k < 5:
@@ -323,7 +347,8 @@ func drawReadings(r *rand.Rand) engine.Readings {
 	}
 	seldom := func() bool { return r.IntN(6) == 0 }
 	x.LeaseByTimer, x.LeaseWallClock = seldom(), seldom()
-	x.TwoReplicasNeedMajority, x.ThreeReplicasCommitAlone, x.ConfigurationJudgedByOldQuorum = seldom(), seldom(), seldom()
+	x.TwoReplicasNeedMajority, x.ThreeReplicasCommitAlone, x.ConfigurationJudgedByOldQuorum = seldom(), seldom(),
+		seldom()
 	x.RenewalRevivesPrimary, x.FlatSequence, x.FailoverIgnoresSyncMark = seldom(), seldom(), seldom()
 	return x
 }
@@ -392,7 +417,10 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		return fmt.Sprintf("node:%d", r.IntN(n))
 	}
 	secondary := func() string { return fmt.Sprintf("secondary:%d", r.IntN(max(1, n-1))) }
-	aims := []string{"grant", "grant", "rule", "phase", "phase failover/promoting", "role PRIMARY", "role RESOLVING", "record", "alter", "altered", "failover", "offline"}
+	aims := []string{
+		"grant", "grant", "rule", "phase", "phase failover/promoting", "role PRIMARY", "role RESOLVING", "record",
+		"alter", "altered", "failover", "offline",
+	}
 	blank := false
 	draw := func(at time.Duration) fault {
 		f := fault{at: at}
@@ -408,9 +436,11 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		case k < 38:
 			f.what, f.who, f.length = "cut-endpoints", anyNode(), span(2*time.Second, 60*time.Second)
 		case k < 40:
-			f.what, f.who, f.other, f.length = "sever", "primary", []string{"target", "secondary:0", "secondary:1"}[r.IntN(3)], span(2*time.Second, 90*time.Second)
+			f.what, f.who, f.other, f.length = "sever", "primary",
+				[]string{"target", "secondary:0", "secondary:1"}[r.IntN(3)], span(2*time.Second, 90*time.Second)
 		case k < 43:
-			f.what, f.who, f.other, f.length = "cut-endpoint", anyNode(), secondary(), span(2*time.Second, 90*time.Second)
+			f.what, f.who, f.other, f.length = "cut-endpoint", anyNode(), secondary(),
+				span(2*time.Second, 90*time.Second)
 		case k < 48:
 			f.what, f.who, f.other, f.length = "one-way", anyNode(), secondary(), span(2*time.Second, 60*time.Second)
 		case k < 52:

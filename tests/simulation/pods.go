@@ -39,7 +39,14 @@ func (n *node) deletePod() {
 	a.changePod(n.name, func(p *corev1.Pod) { now := metav1.NewTime(time.Now()); p.DeletionTimestamp = &now })
 	uid := n.podUID
 	w := n.c.w
-	w.after(within(w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}), 20*time.Millisecond, 800*time.Millisecond), func() { n.hearOfDeletion(uid) })
+	w.after(
+		within(
+			w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}),
+			20*time.Millisecond,
+			800*time.Millisecond,
+		),
+		func() { n.hearOfDeletion(uid) },
+	)
 }
 
 func (n *node) hearOfDeletion(uid string) {
@@ -72,7 +79,9 @@ func (n *node) hearOfDeletion(uid string) {
 				return
 			}
 		}
-		if !m.sleep(within(mix(w.seed, uint64(n.containers)), 500*time.Millisecond, 3*time.Second)) { //nolint:gosec // a draw
+		if !m.sleep(
+			within(mix(w.seed, uint64(n.containers)), 500*time.Millisecond, 3*time.Second),
+		) { //nolint:gosec // a draw
 			return
 		}
 		w.mu.Lock()
@@ -114,8 +123,11 @@ func (n *node) restoreVolume(s snapshot) {
 	if !n.alive() || n == n.c.primary() || s.disk == nil {
 		return
 	}
-	if len(s.disk.Groups) == 0 || len(n.disk.Groups) == 0 || s.disk.Groups[0].Config.Sequence == n.disk.Groups[0].Config.Sequence {
-		return // of the same configuration: nothing tells that it was restored, and the only other copy may have been on it
+	if len(s.disk.Groups) == 0 ||
+		len(n.disk.Groups) == 0 ||
+		s.disk.Groups[0].Config.Sequence == n.disk.Groups[0].Config.Sequence {
+		// of the same configuration: nothing tells that it was restored, and the only other copy may have been on it
+		return
 	}
 	record, _ := state.Decode(n.c.api.lease, string(n.c.api.group.UID)) // that of a deleted resource tells nothing
 	known := slices.IndexFunc(record.Sequences, func(q ag.ReplicaSequence) bool { return q.Replica == n.name })
@@ -140,7 +152,8 @@ func (n *node) swapVolumes(o *node) {
 	o.kill("its volume is swapped", 137)
 	n.disk, o.disk = o.disk, n.disk
 	n.lost, o.lost = o.lost, n.lost
-	n.config.Seed, o.config.Seed = o.config.Seed, n.config.Seed // or a volume that is still empty would get the keys of the other
+	// or a volume that is still empty would get the keys of the other
+	n.config.Seed, o.config.Seed = o.config.Seed, n.config.Seed
 	mine := n.remembered()
 	n.recall(o.remembered())
 	o.recall(mine)

@@ -24,11 +24,19 @@ func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 		t.Run(topology.name, func(t *testing.T) {
 			t.Parallel()
 			p := plan{
-				seed: 7, topology: topology, timings: engine.DefaultTimings(), hold: 300, threshold: 30, gap: 12 * time.Second,
-				heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,
-				faults: []fault{{at: 87 * time.Second, what: "delete-pod", who: "primary"}},
+				seed:      7,
+				topology:  topology,
+				timings:   engine.DefaultTimings(),
+				hold:      300,
+				threshold: 30,
+				gap:       12 * time.Second,
+				heal:      300 * time.Second,
+				end:       320 * time.Second,
+				limit:     600 * time.Second,
+				faults:    []fault{{at: 87 * time.Second, what: "delete-pod", who: "primary"}},
 			}
-			if (topology.k != nil && int(*topology.k) == topology.synchronousReplicas()-1) || (topology.require && topology.synchronousReplicas() == 2) {
+			if (topology.k != nil && int(*topology.k) == topology.synchronousReplicas()-1) ||
+				(topology.require && topology.synchronousReplicas() == 2) {
 				p.gap = 0 // every secondary must answer, and one is away until its pod is back
 			}
 			r := simulate(t, p, o, testing.Verbose())
@@ -57,10 +65,22 @@ func TestCI_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 				t.Parallel()
 				sample(t, i+2*j, 4)
 				p := plan{
-					seed: 11, topology: topology, timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-					heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,
+					seed:      11,
+					topology:  topology,
+					timings:   engine.DefaultTimings(),
+					hold:      300,
+					threshold: 30,
+					heal:      300 * time.Second,
+					end:       320 * time.Second,
+					limit:     600 * time.Second,
 					faults: []fault{
-						{at: 87 * time.Second, what: "swap-volumes", who: who, other: "secondary:0", length: 150 * time.Second},
+						{
+							at:     87 * time.Second,
+							what:   "swap-volumes",
+							who:    who,
+							other:  "secondary:0",
+							length: 150 * time.Second,
+						},
 						{at: 140 * time.Second, what: "kill", who: "primary"},
 					},
 				}

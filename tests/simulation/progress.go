@@ -19,7 +19,8 @@ const (
 	answeredWithin = time.Minute
 	// lingersFor is how long a deleted pod may go on running.
 	lingersFor = 35 * time.Second
-	// wasteAllowed is how much of one piece of work may be lost in all: the product needs a pass to see that it has begun.
+	// wasteAllowed is how much of one piece of work may be lost in all: the product needs a pass to see
+	// that it has begun.
 	wasteAllowed = 10 * time.Second
 	// longestWork bounds what the servers' own work adds to the time for healing.
 	longestWork = 2 * time.Hour
@@ -73,7 +74,12 @@ func (e *workExam) watch() {
 		for _, w := range n.server.in.Work() {
 			left := w.Ends.Sub(n.server.local())
 			busy = busy || left > time.Second
-			if p := (piece{Work: w, node: n, from: now + w.Began.Sub(n.server.local()), to: now + left}); !w.Began.IsZero() && !p.orphaned() {
+			if p := (piece{
+				Work: w,
+				node: n,
+				from: now + w.Began.Sub(n.server.local()),
+				to:   now + left,
+			}); !w.Began.IsZero() && !p.orphaned() {
 				e.running = append(e.running, p)
 			}
 		}
@@ -110,7 +116,11 @@ func (p piece) orphaned() bool {
 
 // goesOnAs tells whether o is the same work, and has lost nothing.
 func (p piece) goesOnAs(o piece) bool {
-	return o.node == p.node && o.Kind == p.Kind && o.Database == p.Database && o.Peer == p.Peer && o.to <= p.to+time.Millisecond
+	return o.node == p.node &&
+		o.Kind == p.Kind &&
+		o.Database == p.Database &&
+		o.Peer == p.Peer &&
+		o.to <= p.to+time.Millisecond
 }
 
 func (e *workExam) ended(p piece) {
@@ -127,11 +137,13 @@ func (e *workExam) ended(p piece) {
 	}
 	e.wasted[p.name()] += now - p.from
 	if e.wasted[p.name()] > wasteAllowed {
-		e.k.violation("progress: %s was interrupted after %s with %s to go, without a fault or an order", p.name(), (now - p.from).Round(time.Second), (p.to - now).Round(time.Second))
+		e.k.violation("progress: %s was interrupted after %s with %s to go, without a fault or an order",
+			p.name(), (now - p.from).Round(time.Second), (p.to - now).Round(time.Second))
 	}
 }
 
-// exceedsDelay tells whether this is the promotion of a switchover that has used up maxSwitchoverDelaySeconds, which is an order.
+// exceedsDelay tells whether this is the promotion of a switchover that has used up
+// maxSwitchoverDelaySeconds, which is an order.
 func (e *workExam) exceedsDelay(p piece) bool {
 	op := e.k.healing.record.Operation
 	limit := time.Duration(e.k.c.api.group.Spec.MaxSwitchoverDelaySeconds) * time.Second

@@ -23,7 +23,8 @@ func wantFailover(t *testing.T, p plan, grants int32, within time.Duration) resu
 	t.Helper()
 	r := simulate(t, p, passwords(t), true)
 	if got := *r.lease.Spec.LeaseTransitions - 1; r.failed() || got != grants || r.gap > within {
-		t.Fatalf("writes were down for %s with %d grants, want at most %s with %d\n%s", r.gap, got, within, grants, r.text())
+		t.Fatalf("writes were down for %s with %d grants, want at most %s with %d\n%s",
+			r.gap, got, within, grants, r.text())
 	}
 	t.Logf("writes were down for %s", r.gap)
 	return r
@@ -35,9 +36,13 @@ func TestPromotion_ASlowOneEndsInOneEpoch(t *testing.T) {
 	old := crashed(takes)
 	old.released = []int{0, 1, 2}
 	for name, p := range map[string]plan{
-		"undisturbed":         crashed(takes),
-		"managers of 0.1.0":   old,
-		"controller restarts": crashed(takes, fault{at: 5 * time.Second, what: "kill-controller", length: 5 * time.Second}),
+		"undisturbed":       crashed(takes),
+		"managers of 0.1.0": old,
+		"controller restarts": crashed(takes, fault{
+			at:     5 * time.Second,
+			what:   "kill-controller",
+			length: 5 * time.Second,
+		}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,8 +55,8 @@ func TestPromotion_ASlowOneEndsInOneEpoch(t *testing.T) {
 	}
 }
 
-// The first attempt is given up after five minutes without progress. The last primary is back by then, and wins the second
-// election of the next one.
+// The first attempt is given up after five minutes without progress. The last primary is back by then, and wins the
+// second election of the next one.
 func TestPromotion_TheNextAttemptGetsTwiceTheTime(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
@@ -82,7 +87,8 @@ func TestPromotion_ARefusalNamesItsDatabase(t *testing.T) {
 	}
 }
 
-// refusedPromotion loses the primary while the secondaries cannot open their copies, for longer than an operation may take.
+// refusedPromotion loses the primary while the secondaries cannot open their copies, for longer than an
+// operation may take.
 func refusedPromotion() plan {
 	const s = time.Second
 	return blocked(threeSync, 110*s, fault{what: "kill", who: "node:0"}, fault{at: s, what: "never", who: "node:0"},
@@ -93,11 +99,17 @@ func refusedPromotion() plan {
 func TestPromotion_OneRecoveringDatabaseHoldsUpNoOther(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
-	p := crashed(70*s, fault{at: -10 * s, what: "statement", who: "node:0", other: "EXEC mssqlsim.load @database = N'audit', @rate = 1073741824, @seconds = 7"})
+	p := crashed(70*s, fault{
+		at:    -10 * s,
+		what:  "statement",
+		who:   "node:0",
+		other: "EXEC mssqlsim.load @database = N'audit', @rate = 1073741824, @seconds = 7",
+	})
 	p.topology.secondDatabase = true
 	p.timings.RedoGigabyte = 10 * s
 	r := wantFailover(t, p, 1, 10*s)
-	if text := r.text(); !strings.Contains(text, "is PRIMARY; database audit is RECOVERING") || strings.Contains(text, "restart endpoints") {
+	if text := r.text(); !strings.Contains(text, "is PRIMARY; database audit is RECOVERING") ||
+		strings.Contains(text, "restart endpoints") {
 		t.Errorf("want the primary published during the recovery, and no repair\n%s", text)
 	}
 }
@@ -117,21 +129,39 @@ func TestCI_Promotion_WithSlowViews(t *testing.T) {
 		delay, within time.Duration
 		events        []fault
 	}{
-		"crash":                  {topology: threeSync, slow: all, delay: 2 * s, within: 50 * s, events: kill},
-		"switchover":             {topology: threeSync, slow: all, delay: 2 * s, within: 30 * s, events: []fault{{what: "move", who: "node:1"}}},
-		"lost node, very slow":   {topology: threeSync, slow: all, delay: 15 * s, within: 300 * s, events: lost},
-		"one that is not needed": {topology: fiveSync, slow: []string{"node:4"}, delay: time.Hour, within: 8 * s, events: kill[:1]},
+		"crash": {topology: threeSync, slow: all, delay: 2 * s, within: 50 * s, events: kill},
+		"switchover": {
+			topology: threeSync,
+			slow:     all,
+			delay:    2 * s,
+			within:   30 * s,
+			events:   []fault{{what: "move", who: "node:1"}},
+		},
+		"lost node, very slow": {topology: threeSync, slow: all, delay: 15 * s, within: 300 * s, events: lost},
+		"one that is not needed": {
+			topology: fiveSync,
+			slow:     []string{"node:4"},
+			delay:    time.Hour,
+			within:   8 * s,
+			events:   kill[:1],
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			faults := slices.Clone(c.events)
 			for _, n := range c.slow {
-				faults = append(faults, fault{at: -30 * s, what: "statement", who: n, other: "EXEC mssqlsim.fault @kind = N'slowviews', @delay = N'" + c.delay.String() + "'"})
+				faults = append(faults, fault{
+					at:    -30 * s,
+					what:  "statement",
+					who:   n,
+					other: "EXEC mssqlsim.fault @kind = N'slowviews', @delay = N'" + c.delay.String() + "'",
+				})
 			}
 			p := blocked(c.topology, c.within, faults...)
 			p.people.drawn = false
 			if r := simulate(t, p, passwords(t), true); r.failed() || r.promotions != 2 || r.gap > c.within {
-				t.Errorf("writes were down for %s with %d promotions, want at most %s with 2\n%s", r.gap, r.promotions, c.within, r.text())
+				t.Errorf("writes were down for %s with %d promotions, want at most %s with 2\n%s",
+					r.gap, r.promotions, c.within, r.text())
 			} else {
 				t.Logf("writes were down for %s", r.gap)
 			}

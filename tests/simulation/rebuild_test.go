@@ -15,12 +15,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// rebuildCase is a replica that needs a copy of a busy database. A restore of its full backup takes about three minutes.
+// rebuildCase is a replica that needs a copy of a busy database. A restore of its full backup takes about
+// three minutes.
 type rebuildCase struct {
 	name   string
 	faults []fault
 	change func(*plan)
-	// restores counts the full and differential backups that are restored, and seedings those of the large database that begin.
+	// restores counts the full and differential backups that are restored, and seedings those of the
+	// large database that begin.
 	restores, seedings int
 	// reason is part of why the store cannot serve, and traced a text of the trace.
 	reason, traced string
@@ -41,36 +43,103 @@ func TestCI_Rebuild(t *testing.T) {
 	and := func(more ...fault) []fault { return append(more, lose) }
 	for i, c := range []rebuildCase{
 		{name: "lost volume", faults: and(), restores: 1},
-		{name: "denied seeding stays", faults: and(), restores: 1, change: func(p *plan) {
-			p.readings.DeniedSeedingStays = true
-			p.readings.RefusedStaysOut = true
-		}},
-		{name: "scaling over an outdated volume", faults: []fault{{at: -2 * m, what: "scale", other: "2"}, {what: "scale", other: "3"}}, restores: 1},
-		{name: "scaling", faults: []fault{{at: -2 * m, what: "scale", other: "2"}, {at: -s, what: "empty-removed"}, {what: "scale", other: "3"}}, restores: 1},
-		{name: "volume of the primary", faults: []fault{{at: 10 * s, what: "lose-volume", who: "primary", length: 5 * s}}, restores: 1},
-		{name: "two replicas", faults: []fault{{what: "lose-volume", who: "node:1", length: 5 * s}}, restores: 1, holdsLog: true, change: func(p *plan) { p.topology = ordinaryTopology(1) }},
+		{
+			name:     "denied seeding stays",
+			faults:   and(),
+			restores: 1,
+			change: func(p *plan) {
+				p.readings.DeniedSeedingStays = true
+				p.readings.RefusedStaysOut = true
+			},
+		},
+		{
+			name:     "scaling over an outdated volume",
+			faults:   []fault{{at: -2 * m, what: "scale", other: "2"}, {what: "scale", other: "3"}},
+			restores: 1,
+		},
+		{
+			name: "scaling",
+			faults: []fault{
+				{at: -2 * m, what: "scale", other: "2"},
+				{at: -s, what: "empty-removed"},
+				{what: "scale", other: "3"},
+			},
+			restores: 1,
+		},
+		{
+			name:     "volume of the primary",
+			faults:   []fault{{at: 10 * s, what: "lose-volume", who: "primary", length: 5 * s}},
+			restores: 1,
+		},
+		{
+			name:     "two replicas",
+			faults:   []fault{{what: "lose-volume", who: "node:1", length: 5 * s}},
+			restores: 1,
+			holdsLog: true,
+			change:   func(p *plan) { p.topology = ordinaryTopology(1) },
+		},
 		{name: "crash of the primary", faults: and(fault{at: 2 * m, what: "kill", who: "primary"}), restores: 1},
 		{name: "switchover", faults: and(fault{at: 2 * m, what: "move", who: "node:1"}), restores: 1},
 		{name: "restart in the download", faults: and(fault{at: 50 * s, what: "kill", who: "node:2"}), restores: 1},
 		{name: "restart in the restore", faults: and(fault{at: 2 * m, what: "kill", who: "node:2"}), restores: 2},
-		{name: "newer full backup", faults: and(fault{at: -m, what: "backup-create", who: "primary"}), restores: 1, holdsLog: true},
-		{name: "log backups outrun the restores", faults: and(), restores: 1, holdsLog: true, pauses: true, change: func(p *plan) {
-			p.size.rate = 120
-			p.backups.request = 2 * s
-			p.backups.policy.LogIntervalSeconds = 10
-			p.topology.secondDatabase = false // its log backups would hide the pause
-		}},
-		{name: "store away for a while", faults: and(fault{at: 2 * m, what: "store-away", length: 4 * m}), restores: 1, holdsLog: true},
-		{name: "store away at the start", faults: and(fault{what: "store-away", length: 3 * m}), seedings: 1, reason: "cannot read the backups"},
-		{name: "store stays away", faults: and(fault{at: 2 * m, what: "store-away", length: 40 * m}), restores: 1, seedings: 1, reason: "no progress for 30m"},
-		{name: "hole", faults: and(fault{at: 100 * s, what: "foreign-log", who: "primary"}), restores: 3, holdsLog: true},
+		{
+			name:     "newer full backup",
+			faults:   and(fault{at: -m, what: "backup-create", who: "primary"}),
+			restores: 1,
+			holdsLog: true,
+		},
+		{
+			name:     "log backups outrun the restores",
+			faults:   and(),
+			restores: 1,
+			holdsLog: true,
+			pauses:   true,
+			change: func(p *plan) {
+				p.size.rate = 120
+				p.backups.request = 2 * s
+				p.backups.policy.LogIntervalSeconds = 10
+				p.topology.secondDatabase = false // its log backups would hide the pause
+			},
+		},
+		{
+			name:     "store away for a while",
+			faults:   and(fault{at: 2 * m, what: "store-away", length: 4 * m}),
+			restores: 1,
+			holdsLog: true,
+		},
+		{
+			name:     "store away at the start",
+			faults:   and(fault{what: "store-away", length: 3 * m}),
+			seedings: 1,
+			reason:   "cannot read the backups",
+		},
+		{
+			name:     "store stays away",
+			faults:   and(fault{at: 2 * m, what: "store-away", length: 40 * m}),
+			restores: 1,
+			seedings: 1,
+			reason:   "no progress for 30m",
+		},
+		{
+			name:     "hole",
+			faults:   and(fault{at: 100 * s, what: "foreign-log", who: "primary"}),
+			restores: 3,
+			holdsLog: true,
+		},
 		{name: "older primary", faults: and(), seedings: 1, change: func(p *plan) { p.of030 = []int{0} }},
 		{name: "older replica", faults: and(), seedings: 1, change: func(p *plan) { p.of030 = []int{2} }},
-		{name: "seeding fills the log", faults: and(fault{what: "store-away", length: 2 * m}), restores: 1, seedings: 1, reason: "cannot read the backups", traced: "seeding of database app was stopped",
+		{
+			name:     "seeding fills the log",
+			faults:   and(fault{what: "store-away", length: 2 * m}),
+			restores: 1,
+			seedings: 1,
+			reason:   "cannot read the backups",
+			traced:   "seeding of database app was stopped",
 			change: func(p *plan) {
 				p.timings.SeedGigabyte = 5 * m
 				p.backups.volume = 70 << 30
-			}},
+			},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -94,7 +163,9 @@ func TestRebuild_UnderRandomFaults(t *testing.T) {
 			for range 1 + d.IntN(3) {
 				at += 20*s + time.Duration(d.IntN(100_000))*time.Millisecond
 				f := []fault{
-					{what: "kill", who: "primary"}, {what: "move", who: "node:1"}, {what: "kill", who: "node:2"},
+					{what: "kill", who: "primary"},
+					{what: "move", who: "node:1"},
+					{what: "kill", who: "node:2"},
 					{what: "store-away", length: time.Duration(10+d.IntN(240)) * s},
 				}[d.IntN(4)]
 				f.at = at
@@ -133,15 +204,23 @@ func (c rebuildCase) run(t *testing.T) {
 	}
 	r := simulate(t, p, passwords(t), c.traced != "" || os.Getenv("SIM_TRACE") != "")
 	t.Logf("%+v; log backups paused for %s", seen, r.exam.logPause)
-	traced := c.traced == "" || slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, c.traced) })
+	traced := c.traced == "" ||
+		slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, c.traced) })
 	if c.seed != 0 {
 		if r.failed() || seen.refused || seen.restores+seen.seedings == 0 {
 			t.Error(r.text())
 		}
 		return
 	}
-	if r.failed() || !traced || seen.restores != c.restores || seen.seedings != c.seedings || seen.refused || (c.pauses && r.exam.logPause < 15*time.Second) ||
-		!strings.Contains(seen.reason, c.reason) || (c.reason == "" && seen.reason != "") || (c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30) {
+	if r.failed() ||
+		!traced ||
+		seen.restores != c.restores ||
+		seen.seedings != c.seedings ||
+		seen.refused ||
+		(c.pauses && r.exam.logPause < 15*time.Second) ||
+		!strings.Contains(seen.reason, c.reason) ||
+		(c.reason == "" && seen.reason != "") ||
+		(c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30) {
 		t.Error(r.text())
 	}
 }
@@ -161,7 +240,9 @@ func (x *rebuildWatch) watch(b *backups) {
 	if c.check.finished {
 		return
 	}
-	seeding := slices.ContainsFunc(c.check.work.running, func(p piece) bool { return p.Kind == engine.WorkSeeding && p.Database == database })
+	seeding := slices.ContainsFunc(c.check.work.running, func(p piece) bool {
+		return p.Kind == engine.WorkSeeding && p.Database == database
+	})
 	if seeding && !x.seeding {
 		x.seedings++
 	}

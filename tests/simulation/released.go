@@ -187,7 +187,8 @@ func (v *releasedView) write(sent, stored *coordinationv1.Lease) *coordinationv1
 	if notes := stored.Annotations[state.AnnotationNotes]; notes != "" {
 		n.Annotations[state.AnnotationNotes] = notes
 	}
-	if was := stored.Annotations[state.AnnotationAuthority]; v.record(was) == sent.Annotations[state.AnnotationAuthority] {
+	if was := stored.Annotations[state.AnnotationAuthority]; v.record(was) ==
+		sent.Annotations[state.AnnotationAuthority] {
 		n.Annotations[state.AnnotationAuthority] = was
 	} else {
 		n.Annotations[state.AnnotationAuthority] = v.record(sent.Annotations[state.AnnotationAuthority])
@@ -252,7 +253,10 @@ func drawReleased(r *rand.Rand, p plan) plan {
 		p.released = []int{r.IntN(n)}
 	}
 	for range 1 + r.IntN(4) {
-		p.faults = append(p.faults, fault{at: quiet + time.Duration(r.Int64N(int64(p.heal-quiet))), what: "later-release"})
+		p.faults = append(p.faults, fault{
+			at:   quiet + time.Duration(r.Int64N(int64(p.heal-quiet))),
+			what: "later-release",
+		})
 	}
 	return p
 }

@@ -18,7 +18,8 @@ func dutiesSince030() []string {
 	return append(dutiesSince040(), "succession", "quiet", "file checks", "later epoch")
 }
 
-// manager030 has the members of /v1/status in that release, and is never changed. Their values are passed on as they are.
+// manager030 has the members of /v1/status in that release, and is never changed. Their values are passed
+// on as they are.
 type manager030 struct {
 	manager020
 	Reaches         json.RawMessage `json:"reaches,omitempty"`

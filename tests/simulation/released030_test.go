@@ -19,7 +19,9 @@ func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 				t.Fatalf("%s seed %d has managers of 0.3.0: %v", p.class, p.seed, p.of030)
 			}
 			p := draw(seedsBefore030 + 1 + n)
-			if slices.ContainsFunc(slices.Concat(p.released, p.of020), func(i int) bool { return slices.Contains(p.of030, i) }) {
+			if slices.ContainsFunc(slices.Concat(p.released, p.of020), func(i int) bool {
+				return slices.Contains(p.of030, i)
+			}) {
 				t.Errorf("%s seed %d has a manager of two releases", p.class, p.seed)
 			}
 			switch len(p.of030) {
@@ -39,7 +41,14 @@ func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 
 func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
-	want := ag.Manager{Version: "0.3.0", Level: 3, Nonce: "run", Reaches: []string{"ag-0"}, Change: 7, Diagnostics: &ag.Diagnostics{System: 1}}
+	want := ag.Manager{
+		Version:     "0.3.0",
+		Level:       3,
+		Nonce:       "run",
+		Reaches:     []string{"ag-0"},
+		Change:      7,
+		Diagnostics: &ag.Diagnostics{System: 1},
+	}
 	today := want
 	today.Version = "9.0.0"
 	today.Level = 9

@@ -32,8 +32,15 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, seed %d", name, seed), func(t *testing.T) {
 				t.Parallel()
 				p := plan{
-					seed: seed, topology: topologies()[twoSync], timings: engine.DefaultTimings(), hold: 300, threshold: 30, released: tt.released,
-					heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,
+					seed:      seed,
+					topology:  topologies()[twoSync],
+					timings:   engine.DefaultTimings(),
+					hold:      300,
+					threshold: 30,
+					released:  tt.released,
+					heal:      300 * time.Second,
+					end:       320 * time.Second,
+					limit:     600 * time.Second,
 					faults: []fault{
 						{at: settledAt, what: "later-release"},
 						{at: settledAt + 5*time.Second, what: "poweroff", who: "secondary:0", length: 60 * time.Second},
@@ -44,7 +51,9 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 				if r.failed() || r.lease == nil {
 					t.Fatalf("%s", r.text())
 				}
-				if got := strings.Contains(r.lease.Annotations[state.AnnotationAuthority], `"later":1`); got != tt.kept {
+				if got := strings.Contains(
+					r.lease.Annotations[state.AnnotationAuthority], `"later":1`,
+				); got != tt.kept {
 					t.Errorf("the fact is there: %t, want %t\n%s", got, tt.kept, r.text())
 				}
 				if got := r.lease.Annotations[state.AnnotationNotes]; !strings.Contains(got, `"later":1`) {
@@ -85,9 +94,17 @@ func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 	t.Parallel()
 	for _, released := range [][]int{nil, {0, 1, 2}} {
 		p := plan{
-			seed: 1, topology: topologies()[threeSyncRequired], timings: engine.DefaultTimings(), hold: 300, threshold: 20, released: released,
-			heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second, gap: 45 * time.Second,
-			faults: []fault{{at: settledAt, what: "poweroff", who: "primary", length: 150 * time.Second}},
+			seed:      1,
+			topology:  topologies()[threeSyncRequired],
+			timings:   engine.DefaultTimings(),
+			hold:      300,
+			threshold: 20,
+			released:  released,
+			heal:      300 * time.Second,
+			end:       320 * time.Second,
+			limit:     600 * time.Second,
+			gap:       45 * time.Second,
+			faults:    []fault{{at: settledAt, what: "poweroff", who: "primary", length: 150 * time.Second}},
 		}
 		if r := simulate(t, p, passwords(t), false); r.failed() {
 			t.Errorf("%s", r.text())
@@ -100,7 +117,8 @@ func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, takesSeconds)
 
-	// A change of the product may move one schedule by the instant that matters, so the next ones of the kind are tried too.
+	// A change of the product may move one schedule by the instant that matters, so the next ones of the
+	// kind are tried too.
 	for seed, tried := uint64(60062), 0; tried < replays; seed++ {
 		p := newPlan(seed)
 		if len(p.faults) != 2 || p.faults[0].what != "stand" {

@@ -59,7 +59,10 @@ func unpause(k *checker, a advice) step {
 func resumeOrRebuild(k *checker, a advice) step {
 	p := k.c.primary()
 	n := k.c.node(a.block.Replica)
-	if p == nil || n == nil || a.block.Reason != ag.ReasonCopySuspended || !strings.Contains(a.runbook, "SET HADR RESUME") {
+	if p == nil ||
+		n == nil ||
+		a.block.Reason != ag.ReasonCopySuspended ||
+		!strings.Contains(a.runbook, "SET HADR RESUME") {
 		return step{}
 	}
 	if s := k.reinit(a); n.resumed && s.do != nil {
@@ -76,11 +79,14 @@ func resumeOrRebuild(k *checker, a advice) step {
 		}
 		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
 	}
-	return step{what: "resumes the copies of " + n.name, do: func() {
-		n.resumed = true
-		k.giveUp(n)
-		k.c.faults.sql(on, batch)
-	}}
+	return step{
+		what: "resumes the copies of " + n.name,
+		do: func() {
+			n.resumed = true
+			k.giveUp(n)
+			k.c.faults.sql(on, batch)
+		},
+	}
 }
 
 func rebuild(k *checker, a advice) step {
@@ -97,10 +103,13 @@ func (k *checker) reinit(a advice) step {
 	if n == nil {
 		return step{}
 	}
-	return step{what: "rebuilds " + n.name, do: func() {
-		n.blank()
-		n.lost = false // it gets its copies again
-	}}
+	return step{
+		what: "rebuilds " + n.name,
+		do: func() {
+			n.blank()
+			n.lost = false // it gets its copies again
+		},
+	}
 }
 
 // named is the replica that a command in this text names, or nil.
@@ -114,7 +123,9 @@ func (k *checker) named(command *regexp.Regexp, text string) *node {
 // typed begins the statements that a block tells a person to run.
 const typed = "EXEC sp_set_session_context"
 
-var ifRefused = regexp.MustCompile(`If SQL Server refuses that \(Msg 41142 or 47122\), you can accept the loss .* replace (\w+) with (\w+)`)
+var ifRefused = regexp.MustCompile(
+	`If SQL Server refuses that \(Msg 41142 or 47122\), you can accept the loss .* replace (\w+) with (\w+)`,
+)
 
 func typeStatement(k *checker, a advice) step {
 	text, n := a.block.Message, k.c.node(a.block.Replica)
@@ -122,27 +133,32 @@ func typeStatement(k *checker, a advice) step {
 	if i < 0 || n == nil {
 		return step{}
 	}
-	return step{what: "runs the statement on " + n.name, do: func() {
-		k.c.faults.handed = true
-		if strings.Contains(text, "what only the missing one has acknowledged is lost") {
-			k.giveUpTheGone()
-		}
-		if strings.Contains(text, "the commits that were given up then return") {
-			k.histories.choose(n)
-		}
-		if strings.Contains(text, "which that has left behind") {
-			k.accept(n) // one side of a forced failover is chosen
-		}
-		batch := text[i:]
-		if m := ifRefused.FindStringSubmatch(text); m != nil && n.refused.Load() {
-			k.accept(n)
-			batch = strings.Replace(batch, m[1], m[2], 1)
-		}
-		k.c.faults.sql(n, batch)
-	}}
+	return step{
+		what: "runs the statement on " + n.name,
+		do: func() {
+			k.c.faults.handed = true
+			if strings.Contains(text, "what only the missing one has acknowledged is lost") {
+				k.giveUpTheGone()
+			}
+			if strings.Contains(text, "the commits that were given up then return") {
+				k.histories.choose(n)
+			}
+			if strings.Contains(text, "which that has left behind") {
+				k.accept(n) // one side of a forced failover is chosen
+			}
+			batch := text[i:]
+			if m := ifRefused.FindStringSubmatch(text); m != nil && n.refused.Load() {
+				k.accept(n)
+				batch = strings.Replace(batch, m[1], m[2], 1)
+			}
+			k.c.faults.sql(n, batch)
+		},
+	}
 }
 
-var forceCommand = regexp.MustCompile(`kubectl mssql failover ` + groupName + ` -n ` + namespace + ` --to (\S+) --allow-data-loss=unlimited`)
+var forceCommand = regexp.MustCompile(
+	`kubectl mssql failover ` + groupName + ` -n ` + namespace + ` --to (\S+) --allow-data-loss=unlimited`,
+)
 
 func forceFailover(k *checker, a advice) step {
 	var n *node
@@ -151,24 +167,29 @@ func forceFailover(k *checker, a advice) step {
 			n = k.c.node(m[1])
 		}
 	}
-	if strings.Contains(a.runbook, "accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
+	if strings.Contains(a.runbook,
+		"accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
 		n = k.c.node(a.block.Replica)
 	}
 	if n == nil || strings.Contains(a.message, ": correct that first") {
 		return step{}
 	}
-	return step{what: "forces a failover to " + n.name, do: func() {
-		if !k.c.faults.plan.people.drawn {
-			k.forcing = nil
-		}
-		k.accept(n)
-		k.order(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
-	}}
+	return step{
+		what: "forces a failover to " + n.name,
+		do: func() {
+			if !k.c.faults.plan.people.drawn {
+				k.forcing = nil
+			}
+			k.accept(n)
+			k.order(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
+		},
+	}
 }
 
 // failOver is for a primary that cannot come back. One that is back has to be promoted again without a person.
 func failOver(k *checker, a advice) step {
-	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost) || !strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
+	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost) ||
+		!strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
 		return step{}
 	}
 	return step{what: "requests a failover", do: func() { k.order(v1alpha1.Request{}) }}
@@ -183,15 +204,25 @@ func (k *checker) order(q v1alpha1.Request) {
 
 func taintNode(k *checker, a advice) step {
 	n := k.c.node(a.block.Replica)
-	if n == nil || !n.gone || len(k.c.api.nodes[n.name].Spec.Taints) > 0 || !strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
+	if n == nil ||
+		!n.gone ||
+		len(k.c.api.nodes[n.name].Spec.Taints) > 0 ||
+		!strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
 		return step{}
 	}
-	return step{what: "taints the node of " + n.name, do: func() {
-		k.c.api.tainted.Store(true)
-		k.c.api.changeNode(n.name, func(o *corev1.Node) {
-			o.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}}
-		})
-	}}
+	return step{
+		what: "taints the node of " + n.name,
+		do: func() {
+			k.c.api.tainted.Store(true)
+			k.c.api.changeNode(n.name, func(o *corev1.Node) {
+				o.Spec.Taints = []corev1.Taint{{
+					Key:    corev1.TaintNodeOutOfService,
+					Value:  "nodeshutdown",
+					Effect: corev1.TaintEffectNoExecute,
+				}}
+			})
+		},
+	}
 }
 
 // startEmpty replaces a machine that is gone by one with an empty volume.
@@ -200,12 +231,15 @@ func startEmpty(k *checker, a advice) step {
 	if n == nil || !n.gone || !strings.Contains(a.message, "start it with an empty one") {
 		return step{}
 	}
-	return step{what: "starts " + n.name + " with an empty volume", do: func() {
-		k.giveUpTheGone()
-		n.gone = false
-		n.powerOn()
-		k.c.w.after(6*time.Second+time.Millisecond, n.blank) // its container has begun, its server has not
-	}}
+	return step{
+		what: "starts " + n.name + " with an empty volume",
+		do: func() {
+			k.giveUpTheGone()
+			n.gone = false
+			n.powerOn()
+			k.c.w.after(6*time.Second+time.Millisecond, n.blank) // its container has begun, its server has not
+		},
+	}
 }
 
 var dropStatement = regexp.MustCompile(`run there: (DROP DATABASE \[\w+\])`)
@@ -216,14 +250,17 @@ func dropCopy(k *checker, a advice) step {
 	if m == nil || n == nil {
 		return step{}
 	}
-	return step{what: "runs " + m[1] + " on " + n.name, do: func() {
-		k.giveUp(n)
-		batch := m[1]
-		if strings.Contains(a.message, "pause your log backups") {
-			batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
-		}
-		k.c.faults.sql(n, batch)
-	}}
+	return step{
+		what: "runs " + m[1] + " on " + n.name,
+		do: func() {
+			k.giveUp(n)
+			batch := m[1]
+			if strings.Contains(a.message, "pause your log backups") {
+				batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
+			}
+			k.c.faults.sql(n, batch)
+		},
+	}
 }
 
 var (
@@ -244,21 +281,30 @@ func openCopy(k *checker, a advice) step {
 	if m == nil {
 		return step{}
 	}
-	return step{what: "opens the copy on " + found[1], do: func() {
-		k.opened = k.c.node(found[1])
-		k.c.faults.sql(k.opened, strings.Replace(m[1], "[DB]", "["+found[2]+"]", 1))
-	}}
+	return step{
+		what: "opens the copy on " + found[1],
+		do: func() {
+			k.opened = k.c.node(found[1])
+			k.c.faults.sql(k.opened, strings.Replace(m[1], "[DB]", "["+found[2]+"]", 1))
+		},
+	}
 }
 
 // allowReseed is for a copy that is beyond repair. All others have to come back without it.
 func allowReseed(k *checker, a advice) step {
 	n := k.c.node(a.block.Replica)
-	if n == nil || (!n.lost && !k.leftBehind(n)) || k.c.api.group.Spec.AutomaticReseed || !strings.Contains(a.message, "set spec.automaticReseed") {
+	if n == nil ||
+		(!n.lost && !k.leftBehind(n)) ||
+		k.c.api.group.Spec.AutomaticReseed ||
+		!strings.Contains(a.message, "set spec.automaticReseed") {
 		return step{}
 	}
-	return step{what: "sets automaticReseed", do: func() {
-		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.AutomaticReseed = true })
-	}}
+	return step{
+		what: "sets automaticReseed",
+		do: func() {
+			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.AutomaticReseed = true })
+		},
+	}
 }
 
 // lowerDurability is for a group of which too few secondaries are left. All that are left have to come back.
@@ -280,21 +326,27 @@ func lowerDurability(k *checker, a advice) step {
 		return step{}
 	}
 	if k.c.topology.none && strings.Contains(a.runbook, "With clusterType NONE only the second works") {
-		return step{what: "lowers the number of required secondaries", do: func() {
-			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
-				s.RequiredSynchronizedSecondariesToCommit = new(int32(left))
-			}) //nolint:gosec // a few replicas
-		}}
-	}
-	return step{what: "lowers the durability", do: func() {
-		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
-			s.Durability = v1alpha1.DurabilityPreferred
-			s.RequiredSynchronizedSecondariesToCommit = nil
-		})
-		for _, n := range k.c.nodes {
-			if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {
-				n.deletePod()
-			}
+		return step{
+			what: "lowers the number of required secondaries",
+			do: func() {
+				k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
+					s.RequiredSynchronizedSecondariesToCommit = new(int32(left))
+				}) //nolint:gosec // a few replicas
+			},
 		}
-	}}
+	}
+	return step{
+		what: "lowers the durability",
+		do: func() {
+			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
+				s.Durability = v1alpha1.DurabilityPreferred
+				s.RequiredSynchronizedSecondariesToCommit = nil
+			})
+			for _, n := range k.c.nodes {
+				if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {
+					n.deletePod()
+				}
+			}
+		},
+	}
 }

@@ -85,7 +85,8 @@ func TestRuleRemoval(t *testing.T) {
 					found[n] = list[n].search(t, first, tries)
 					mu.Lock()
 					writeRules(t, map[string]finding{list[n].rule: found[n]})
-					fmt.Printf("%-20s %-50s seed %d after %d schedules: %s\n", list[n].rule, list[n].what, found[n].seed, found[n].tries, found[n].violation)
+					fmt.Printf("%-20s %-50s seed %d after %d schedules: %s\n",
+						list[n].rule, list[n].what, found[n].seed, found[n].tries, found[n].violation)
 					mu.Unlock()
 				}
 			})

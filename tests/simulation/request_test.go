@@ -19,28 +19,47 @@ func TestCI_ConsentToALossLapses(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	const at = settledAt
-	alone := fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second} // it acknowledges alone after a while
+	// it acknowledges alone after a while
+	alone := fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second}
 	for name, tt := range map[string]struct {
 		plan           plan
 		result, reason string
 	}{
-		"the Lease is lost with the primary": {plan: scripted(threeSync,
-			fault{at: at, what: "poweroff", who: "node:0", length: 20 * time.Second},
-			fault{at: at + 2*time.Second, what: "lease-delete"},
-			fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestFailed, reason: ag.ReasonStaleView},
-		"the primary returns while the operator stands still": {plan: scripted(twoSync, alone,
-			fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 70 * time.Second},
-			fault{at: at + 100*time.Second, what: "api-away", length: time.Minute},
-			fault{at: at + 101*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestRefused, reason: ag.ReasonStaleView},
-		"the primary returns during the wait for its write lease": {plan: scripted(twoSync, alone,
-			fault{at: at + 40*time.Second, what: "isolate", who: "node:0", length: 12 * time.Second},
-			fault{at: at + 42*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestFailed, reason: ag.ReasonStaleView},
+		"the Lease is lost with the primary": {
+			plan: scripted(threeSync,
+				fault{at: at, what: "poweroff", who: "node:0", length: 20 * time.Second},
+				fault{at: at + 2*time.Second, what: "lease-delete"},
+				fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}),
+			result: v1alpha1.RequestFailed,
+			reason: ag.ReasonStaleView,
+		},
+		"the primary returns while the operator stands still": {
+			plan: scripted(twoSync, alone,
+				fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 70 * time.Second},
+				fault{at: at + 100*time.Second, what: "api-away", length: time.Minute},
+				fault{at: at + 101*time.Second, what: "order-force", who: "node:1"}),
+			result: v1alpha1.RequestRefused,
+			reason: ag.ReasonStaleView,
+		},
+		"the primary returns during the wait for its write lease": {
+			plan: scripted(twoSync, alone,
+				fault{at: at + 40*time.Second, what: "isolate", who: "node:0", length: 12 * time.Second},
+				fault{at: at + 42*time.Second, what: "order-force", who: "node:1"}),
+			result: v1alpha1.RequestFailed,
+			reason: ag.ReasonStaleView,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := simulate(t, tt.plan, passwords(t), testing.Verbose())
-			forced := slices.ContainsFunc(r.status.History, func(c v1alpha1.RoleChange) bool { return c.Kind == ag.ChangeForced })
-			if a := r.status.LastRequest; r.failed() || forced || a == nil || a.Result != tt.result || a.Reason != tt.reason {
+			forced := slices.ContainsFunc(r.status.History, func(c v1alpha1.RoleChange) bool {
+				return c.Kind == ag.ChangeForced
+			})
+			if a := r.status.LastRequest; r.failed() ||
+				forced ||
+				a == nil ||
+				a.Result != tt.result ||
+				a.Reason != tt.reason {
 				t.Errorf("forced: %t; answer %+v, want %s %s\n%s", forced, a, tt.result, tt.reason, r.text())
 			}
 		})

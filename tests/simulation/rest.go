@@ -75,7 +75,10 @@ func newQueue(l *links) *queue {
 	q := &queue{proc: l.p, c: l.c, woken: make(chan string, 1)}
 	rc := clock.RealClock{} // the bubble's
 	q.rest = resting.New(resting.Options{
-		Interval: l.c.faults.plan.rest, Clock: rc, Managers: l, Reader: observe.Observer{Servers: pooled{l}, Managers: l, Clock: rc},
+		Interval: l.c.faults.plan.rest,
+		Clock:    rc,
+		Managers: l,
+		Reader:   observe.Observer{Servers: pooled{l}, Managers: l, Clock: rc},
 		Go: func(glances func(context.Context)) {
 			q.w.mu.Lock()
 			defer q.w.mu.Unlock()
@@ -209,7 +212,8 @@ func (q *queue) deliver() {
 }
 
 func sameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
-	return a == b || (a.UID == b.UID && maps.Equal(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(a.Spec, b.Spec))
+	return a == b ||
+		(a.UID == b.UID && maps.Equal(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(a.Spec, b.Spec))
 }
 
 func sameRecord(a, b *coordinationv1.Lease) bool {

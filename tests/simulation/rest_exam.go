@@ -48,8 +48,10 @@ func (t restTally) String() string {
 		rests += t.woken[why]
 		parts = append(parts, fmt.Sprintf("%s %d", why, t.woken[why]))
 	}
-	return fmt.Sprintf("resting: %d rests of %s in all, and %d passes; ended by: %s; the number had risen after %d lasting changes",
-		rests, t.length.Round(time.Second), t.passes, strings.Join(parts, ", "), t.compared)
+	return fmt.Sprintf(
+		"resting: %d rests of %s in all, and %d passes; ended by: %s; the number had risen after %d lasting changes",
+		rests, t.length.Round(time.Second), t.passes, strings.Join(parts, ", "), t.compared,
+	)
 }
 
 // passRecord is one pass of an acting controller, with the totals at its end.
@@ -77,8 +79,8 @@ func (c *cluster) recordPass(r *agops.Report, err error) {
 	c.resting.passes = append(c.resting.passes, record)
 }
 
-// numberExam checks that a manager's number rises whenever full readings differ in observe.Stable. A manager can miss what
-// lasts for less than its own readings are apart, so only states count that passes have seen for numberWithin.
+// numberExam checks that a manager's number rises whenever full readings differ in observe.Stable. A manager can miss
+// what lasts for less than its own readings are apart, so only states count that passes have seen for numberWithin.
 type numberExam struct {
 	// now is the state from since until seen, and settled the last one that has lasted, with its number.
 	now         observe.Stable
@@ -97,7 +99,10 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 	if c.resting.numbers == nil {
 		c.resting.numbers = map[string]*numberExam{}
 	}
-	if !r.Manager.CountsChanges() || r.Manager.MeasuredAgo >= ag.GlanceStale || r.Local.Reach != ag.ReachOK || c.node(r.Name).glances.stuck {
+	if !r.Manager.CountsChanges() ||
+		r.Manager.MeasuredAgo >= ag.GlanceStale ||
+		r.Local.Reach != ag.ReachOK ||
+		c.node(r.Name).glances.stuck {
 		delete(c.resting.numbers, r.Name)
 		return
 	}
@@ -118,11 +123,13 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 	if e.settled != nil {
 		c.resting.tally.compared++
 		was := *e.settled
-		if was.Others == nil || state.Others == nil { // one reading lacks this server's view; a change of role shows in Local
+		// one reading lacks this server's view; a change of role shows in Local
+		if was.Others == nil || state.Others == nil {
 			was.Others = state.Others
 		}
 		if r.Manager.Glance().Unchanged(e.number) && !was.Equal(state) {
-			c.violation("number: that of %s is still %d, although this has changed: %s", r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
+			c.violation("number: that of %s is still %d, although this has changed: %s",
+				r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
 	e.settled, e.number = &state, r.Manager.Glance()

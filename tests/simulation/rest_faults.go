@@ -30,14 +30,23 @@ func withRest(p plan) plan {
 		some, all := d.IntN(4) == 0, d.IntN(2) == 0
 		for i := range p.topology.modes {
 			if one := d.IntN(2) == 0; some && (all || one) {
-				p.faults = append(p.faults, fault{at: span(d.Rand, 0, quiet-10*time.Second), what: what, who: fmt.Sprintf("node:%d", i)})
+				p.faults = append(p.faults, fault{
+					at:   span(d.Rand, 0, quiet-10*time.Second),
+					what: what,
+					who:  fmt.Sprintf("node:%d", i),
+				})
 			}
 		}
 	}
 	for range 2 {
 		if d.IntN(4) == 0 {
 			at := span(d.Rand, quiet-10*time.Second, p.heal)
-			p.faults = append(p.faults, fault{at: at, what: "silent-connections", who: d.replica(), length: min(span(d.Rand, time.Second, time.Minute), p.heal-at)})
+			p.faults = append(p.faults, fault{
+				at:     at,
+				what:   "silent-connections",
+				who:    d.replica(),
+				length: min(span(d.Rand, time.Second, time.Minute), p.heal-at),
+			})
 		}
 	}
 	return p

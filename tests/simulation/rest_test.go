@@ -40,15 +40,24 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 		t.Run(fmt.Sprint(faults), func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 2)
-			r := simulate(t, watchedUntil(from+minutes*time.Minute, resting.DefaultInterval, faults...), passwords(t), testing.Verbose())
+			r := simulate(
+				t,
+				watchedUntil(from+minutes*time.Minute, resting.DefaultInterval, faults...),
+				passwords(t),
+				testing.Verbose(),
+			)
 			passes := r.passesFrom(from)
 			if r.failed() || len(passes) < minutes || len(passes) > minutes*12/10 {
 				t.Fatalf("%d passes in %d minutes\n%s", len(passes), minutes, r.text())
 			}
 			before := r.passes[len(r.passes)-len(passes)-1]
 			last := passes[len(passes)-1]
-			if before.logins == 0 || before.writes == 0 || last.logins != before.logins || last.writes != before.writes {
-				t.Errorf("logins went from %d to %d, and writes other than renewals from %d to %d", before.logins, last.logins, before.writes, last.writes)
+			if before.logins == 0 ||
+				before.writes == 0 ||
+				last.logins != before.logins ||
+				last.writes != before.writes {
+				t.Errorf("logins went from %d to %d, and writes other than renewals from %d to %d",
+					before.logins, last.logins, before.writes, last.writes)
 			}
 		})
 	}
@@ -82,7 +91,8 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 	}
 }
 
-// noticed is how long after its fault a pass first found the group not calm, and how long until another replica accepted writes.
+// noticed is how long after its fault a pass first found the group not calm, and how long until another
+// replica accepted writes.
 func noticed(t *testing.T, f fault, interval time.Duration, others []fault) (notice, replaced time.Duration) {
 	t.Helper()
 	end := f.at + 8*time.Second
@@ -99,14 +109,16 @@ func noticed(t *testing.T, f fault, interval time.Duration, others []fault) (not
 	if !before.calm || (interval > neverRests && f.at-before.ended < 2*neverRests) {
 		t.Fatalf("the group was not at rest\n%s", r.text())
 	}
-	if i := slices.IndexFunc(passes, func(p passRecord) bool { return p.primary != "" && p.primary != before.primary }); i >= 0 {
+	if i := slices.IndexFunc(passes, func(p passRecord) bool {
+		return p.primary != "" && p.primary != before.primary
+	}); i >= 0 {
 		replaced = passes[i].ended - f.at
 	}
 	return passes[first].ended - f.at, replaced
 }
 
-// Passes, glances and the managers' readings all have a period of two seconds, and a fault can strike anywhere in it. So the
-// longest times over that period are compared. The short run has one moment, and checks the bounds alone.
+// Passes, glances and the managers' readings all have a period of two seconds, and a fault can strike anywhere in it.
+// So the longest times over that period are compared. The short run has one moment, and checks the bounds alone.
 func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 	t.Parallel()
 	const s, ms = time.Second, time.Millisecond
@@ -156,11 +168,14 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 					}
 				}
 				t.Logf("resting and not: noticed after %v, another primary after %v", notice, replaced)
-				// These also depend on when a client next writes, or the manager next checks k. One run has one such phase.
+				// These also depend on when a client next writes, or the manager next checks k. One run
+				// has one such phase.
 				if tt.what == "cut-endpoints" || tt.what == "hand-k" {
 					return
 				}
-				if notice[0] > notice[1]+step || replaced[0] > replaced[1]+step || (replaced[0] == 0) != (replaced[1] == 0) {
+				if notice[0] > notice[1]+step ||
+					replaced[0] > replaced[1]+step ||
+					(replaced[0] == 0) != (replaced[1] == 0) {
 					t.Error("the resting group is later")
 				}
 			})
@@ -168,18 +183,28 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 	}
 }
 
-// Only the pass at the end of the rest shows what a manager does not report. A dead primary is noticed at once all the same.
+// Only the pass at the end of the rest shows what a manager does not report. A dead primary is noticed at
+// once all the same.
 func TestAFalseReportCostsOneRest(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
 	const at = 65 * time.Second
-	p := watchedUntil(at+70*time.Second, resting.DefaultInterval, append(onAll("no-change"), fault{at: at, what: "hand-suspend", who: "secondary:0"})...)
+	p := watchedUntil(at+70*time.Second, resting.DefaultInterval, append(onAll("no-change"), fault{
+		at:   at,
+		what: "hand-suspend",
+		who:  "secondary:0",
+	})...)
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	passes := r.passesFrom(at)
 	if r.failed() || len(passes) == 0 || passes[0].calm || passes[0].ended > at+time.Minute {
 		t.Errorf("passes %v\n%s", passes, r.text())
 	}
-	if notice, replaced := noticed(t, fault{at: at, what: "poweroff", who: "primary", length: 2 * time.Minute}, resting.DefaultInterval, onAll("no-change")); notice > 4*time.Second || replaced == 0 {
+	if notice, replaced := noticed(
+		t,
+		fault{at: at, what: "poweroff", who: "primary", length: 2 * time.Minute},
+		resting.DefaultInterval,
+		onAll("no-change"),
+	); notice > 4*time.Second || replaced == 0 {
 		t.Errorf("a lost primary is noticed after %s, and replaced after %s", notice, replaced)
 	}
 }
@@ -189,8 +214,11 @@ func TestTheNumberRisesWheneverFullReadingsDiffer(t *testing.T) {
 	t.Parallel()
 	var faults []fault
 	for i, f := range []fault{
-		{what: "hand-k", who: "primary"}, {what: "stop-endpoint", who: "secondary:0"}, {what: "hand-suspend", who: "secondary:0"},
-		{what: "take-out", who: "secondary:1"}, {what: "cut-endpoints", who: "primary", length: 15 * time.Second},
+		{what: "hand-k", who: "primary"},
+		{what: "stop-endpoint", who: "secondary:0"},
+		{what: "hand-suspend", who: "secondary:0"},
+		{what: "take-out", who: "secondary:1"},
+		{what: "cut-endpoints", who: "primary", length: 15 * time.Second},
 	} {
 		f.at = quiet + time.Duration(i)*12*time.Second
 		faults = append(faults, f)

@@ -20,12 +20,14 @@ var foundSeed = regexp.MustCompile(`\| seed (\d+), schedule no`)
 
 const rulesHead = `# What each safety rule prevents
 
-Written by ` + "`make safety-rules`" + `; do not edit. Each rule of the safety design is left out of the product, with its own
+Written by ` + "`make safety-rules`" +
+	`; do not edit. Each rule of the safety design is left out of the product, with its own
 lock as the only one left (R9 is the lock of time, R11 the lock of the commit rule), and the
 [simulation](simulation.md) looks for a schedule that breaks a promise without the rule and none with it.
 ` + "`make safety-rules RULES=\"R9;R20\" TRIES=500`" + ` repeats some of them; rules that were not run keep their line.
 
-The schedules are drawn by a generator for each rule (` + "`tests/simulation/ingredients.go`, `aftermath.go`" + `): it brings about what the rule is
+The schedules are drawn by a generator for each rule (` + "`tests/simulation/ingredients.go`, `aftermath.go`" +
+	`): it brings about what the rule is
 there for, and leaves timing, length, order, who and the fitting topology to the seed. The ordinary tests run the seed of
 each line again, without the rule and with it. A line that says *not found* would be no proof that the rule is redundant.
 
@@ -65,7 +67,8 @@ func (m removal) line(f finding) string {
 		found = "no schedule of this world reaches it"
 	}
 	what, _, _ := strings.Cut(f.violation, ";") // the rest names every replica's state
-	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s |", m.rule, m.what, strings.Join(m.locks, ", "), found, what, m.elsewhere)
+	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s |",
+		m.rule, m.what, strings.Join(m.locks, ", "), found, what, m.elsewhere)
 }
 
 // writeRules updates the page with what was found.
@@ -82,7 +85,11 @@ func writeRules(t *testing.T, found map[string]finding) {
 		}
 		b.WriteString(l + "\n")
 	}
-	if err := os.WriteFile(rulesPage, []byte(b.String()), 0o644); err != nil { //nolint:gosec // a page of the documentation
+	if err := os.WriteFile(
+		rulesPage,
+		[]byte(b.String()),
+		0o644,
+	); err != nil { //nolint:gosec // a page of the documentation
 		t.Fatal(err)
 	}
 }
@@ -124,7 +131,8 @@ func TestCI_EveryRuleOnThePageIsNeeded(t *testing.T) {
 				t.Fatal(err)
 			}
 			if f := m.search(t, seed, replays); f.violation == "" {
-				t.Errorf("none of %d schedules from seed %d on shows any more what %s prevents (%s): run make safety-rules RULES=%q", replays, seed, m.rule, m.what, m.rule)
+				t.Errorf("none of %d schedules from seed %d on shows any more what %s prevents (%s): "+
+					"run make safety-rules RULES=%q", replays, seed, m.rule, m.what, m.rule)
 			}
 		})
 	}

@@ -176,12 +176,14 @@ func (r result) text() string {
 		fmt.Fprintf(&b, "  managers of 0.4.0: %v\n", r.plan.of040)
 	}
 	if s := r.plan.size; s != nil {
-		fmt.Fprintf(&b, "  %d databases, %d GB, %d MiB/s, promotions of %s, %+v\n", len(r.plan.topology.databases()), s.gigabytes, s.rate, r.plan.timings.PromotionMax, r.plan.timings.Costs)
+		fmt.Fprintf(&b, "  %d databases, %d GB, %d MiB/s, promotions of %s, %+v\n",
+			len(r.plan.topology.databases()), s.gigabytes, s.rate, r.plan.timings.PromotionMax, r.plan.timings.Costs)
 	}
 	for _, f := range r.plan.faults {
 		fmt.Fprintf(&b, "  %s\n", f)
 	}
-	fmt.Fprintf(&b, "%d promotions, %d commits, %s simulated in %s, digest %016x\n", r.promotions, r.commits, r.simulated.Round(time.Second), r.took.Round(time.Millisecond), r.digest)
+	fmt.Fprintf(&b, "%d promotions, %d commits, %s simulated in %s, digest %016x\n",
+		r.promotions, r.commits, r.simulated.Round(time.Second), r.took.Round(time.Millisecond), r.digest)
 	for _, l := range r.limits {
 		b.WriteString(l + "\n")
 	}

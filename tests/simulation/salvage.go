@@ -48,6 +48,7 @@ func (k *checker) lookForLost(kept map[int64]bool) {
 		}
 	}
 	if gone > 0 && len(k.violations) == 0 {
-		k.violation("I4: the last copy of %d acknowledged commits that a forced failover lost was discarded (%d)", gone, example)
+		k.violation("I4: the last copy of %d acknowledged commits that a forced failover lost was discarded (%d)",
+			gone, example)
 	}
 }

@@ -24,7 +24,11 @@ func scalingDraw(d dice) []fault {
 	if n == 1 {
 		return nil
 	}
-	return []fault{{what: "scale", other: strconv.Itoa(n - 1 - d.IntN(min(2, n-1))), length: span(d.Rand, 2*time.Second, 70*time.Second)}}
+	return []fault{{
+		what:   "scale",
+		other:  strconv.Itoa(n - 1 - d.IntN(min(2, n-1))),
+		length: span(d.Rand, 2*time.Second, 70*time.Second),
+	}}
 }
 
 // scaling is what a run remembers of it.
@@ -78,8 +82,8 @@ func (c *cluster) scale(size int, confirmed bool) {
 	}
 }
 
-// keepPods stands for the operator's upkeep: it deletes the pods of replicas that the acting controller has proven gone, and
-// creates those of replicas that are back.
+// keepPods stands for the operator's upkeep: it deletes the pods of replicas that the acting controller has proven
+// gone, and creates those of replicas that are back.
 func (c *cluster) keepPods() {
 	c.w.after(time.Second, c.keepPods)
 	l := c.faults.leader()
@@ -103,7 +107,8 @@ func (c *cluster) keepPods() {
 // has tells whether the group has this replica.
 func (c *cluster) has(n *node) bool { return n.index < len(c.api.group.Replicas()) }
 
-// crashAfter kills a controller whose statement has changed a server, before it hears the answer; once for each statement.
+// crashAfter kills a controller whose statement has changed a server, before it hears the answer; once
+// for each statement.
 func (c *cluster) crashAfter(from *proc, on *node, sql string) {
 	if c.scaling.crashed == nil {
 		return
@@ -111,7 +116,9 @@ func (c *cluster) crashAfter(from *proc, on *node, sql string) {
 	for line := range strings.Lines(sql) {
 		line = strings.TrimSpace(line)
 		key := on.name + " " + line
-		changes := strings.HasPrefix(line, "ALTER ") || strings.HasPrefix(line, "DROP ") || strings.HasPrefix(line, "CREATE ")
+		changes := strings.HasPrefix(line, "ALTER ") ||
+			strings.HasPrefix(line, "DROP ") ||
+			strings.HasPrefix(line, "CREATE ")
 		if l := c.faults.leader(); changes && l != nil && l.proc == from && !c.scaling.crashed[key] {
 			c.scaling.crashed[key] = true
 			c.check.healing.struck(fault{length: 2 * lockExpires})
@@ -132,10 +139,18 @@ func (h *healing) unscaled(v groupView) string {
 		switch {
 		case !c.has(n) && (connected || h.record.Rule.Has(n.name) || !n.removed):
 			return n.name + " is not in the status, but still in the group, or has a pod"
-		case g.Leaves(n.index) && !slices.ContainsFunc(c.nodes, func(o *node) bool { return o.gone && (o != n || slices.Contains(c.topology.modes, witness)) }):
+		case g.Leaves(n.index) &&
+			!slices.ContainsFunc(c.nodes, func(o *node) bool {
+				return o.gone && (o != n || slices.Contains(c.topology.modes, witness))
+			}):
 			return n.name + " has not been removed"
-		case n == c.primary() && v.asynchronous && len(v.connected) < 2: // a forced primary that is alone cannot change its own mode
-		case c.has(n) && !g.Leaves(n.index) && !n.gone && c.topology.modes[n.index] == synchronous && !h.record.Rule.Has(n.name):
+		// a forced primary that is alone cannot change its own mode
+		case n == c.primary() && v.asynchronous && len(v.connected) < 2:
+		case c.has(n) &&
+			!g.Leaves(n.index) &&
+			!n.gone &&
+			c.topology.modes[n.index] == synchronous &&
+			!h.record.Rule.Has(n.name):
 			return n.name + " is not in the recorded set"
 		}
 	}

@@ -39,8 +39,12 @@ func (c scalingCase) run(t *testing.T) {
 		t.Fatal(r.text())
 	}
 	record, _ := state.Decode(r.lease, "")
-	if n := len(r.status.Memory.Replicas); n != c.replicas || len(record.Rule.Set) > n || (c.promotions > 0 && r.promotions != c.promotions) || (c.gap > 0 && r.gap > c.gap) {
-		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s", n, record.Rule.Names(), r.promotions, r.gap, r.text())
+	if n := len(r.status.Memory.Replicas); n != c.replicas ||
+		len(record.Rule.Set) > n ||
+		(c.promotions > 0 && r.promotions != c.promotions) ||
+		(c.gap > 0 && r.gap > c.gap) {
+		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s",
+			n, record.Rule.Names(), r.promotions, r.gap, r.text())
 	}
 	for _, want := range c.traced {
 		if !slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, want) }) {
@@ -59,8 +63,15 @@ const noPause = 2 * idlePace
 func TestAGroupShrinksAndGrowsOverItsOldVolumes(t *testing.T) {
 	t.Parallel()
 	scalingCase{
-		topology: threeSync, replicas: 3, promotions: 3, gap: 10 * time.Second,
-		faults: []fault{{at: quiet, what: "move", who: "node:2"}, scaleAt(15*time.Second, "1"), scaleAt(70*time.Second, "3")},
+		topology:   threeSync,
+		replicas:   3,
+		promotions: 3,
+		gap:        10 * time.Second,
+		faults: []fault{
+			{at: quiet, what: "move", who: "node:2"},
+			scaleAt(15*time.Second, "1"),
+			scaleAt(70*time.Second, "3"),
+		},
 		traced: []string{"ag1-1      is removed", "ag1-2      is removed", "drop the former group on ag1-2: <nil>"},
 	}.run(t)
 }
@@ -78,61 +89,207 @@ func TestScalingScenarios(t *testing.T) {
 		outdated = append(outdated, fault{at: quiet + at, what: "log-backup", who: "primary"})
 	}
 	cases := map[string]scalingCase{
-		"one at a time": {topology: fiveSync, replicas: 1, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "4"), scaleAt(20*s, "3"), scaleAt(40*s, "2"), scaleAt(60*s, "1")}},
+		"one at a time": {
+			topology:   fiveSync,
+			replicas:   1,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "4"), scaleAt(20*s, "3"), scaleAt(40*s, "2"), scaleAt(60*s, "1")},
+		},
 		"a server that drops the group by itself": {
-			topology: threeSync, replicas: 3, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "1"), scaleAt(50*s, "3")}, change: func(p *plan) { p.readings.RemovedKeepsGroup = false },
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "1"), scaleAt(50*s, "3")},
+			change:     func(p *plan) { p.readings.RemovedKeepsGroup = false },
 		},
 		"a crash after every statement": {
-			topology: fiveSync, replicas: 1, change: later, traced: []string{"killed after ag1-0 ALTER AVAILABILITY GROUP [ag1] REMOVE REPLICA ON N'ag1-1'", "killed after ag1-3 DROP AVAIL", "killed after ag1-0 DROP LOGIN"},
-			faults: []fault{{at: quiet, what: "move", who: "node:4"}, {at: quiet + 20*s, what: "crash-after-statements"}, scaleAt(21*s, "1")},
+			topology: fiveSync,
+			replicas: 1,
+			change:   later,
+			traced: []string{
+				"killed after ag1-0 ALTER AVAILABILITY GROUP [ag1] REMOVE REPLICA ON N'ag1-1'",
+				"killed after ag1-3 DROP AVAIL",
+				"killed after ag1-0 DROP LOGIN",
+			},
+			faults: []fault{
+				{at: quiet, what: "move", who: "node:4"},
+				{at: quiet + 20*s, what: "crash-after-statements"},
+				scaleAt(21*s, "1"),
+			},
 		},
 		"a crash after every statement of the return": {
-			topology: threeSync, replicas: 3, promotions: 1, change: later, traced: []string{"killed after ag1-0 ALTER AVAILABILITY GROUP [ag1] ADD REPLICA ON N'ag1-2'"},
-			faults: []fault{scaleAt(0, "1"), {at: quiet + 49*s, what: "crash-after-statements"}, scaleAt(50*s, "3")},
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			change:     later,
+			traced:     []string{"killed after ag1-0 ALTER AVAILABILITY GROUP [ag1] ADD REPLICA ON N'ag1-2'"},
+			faults: []fault{
+				scaleAt(0, "1"),
+				{at: quiet + 49*s, what: "crash-after-statements"},
+				scaleAt(50*s, "3"),
+			},
 		},
-		"asynchronous":           {topology: twoSyncAndAsync, replicas: 2, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "2")}},
-		"witness":                {topology: withWitness, replicas: 2, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "2")}},
-		"witness, and back":      {topology: withWitness, replicas: 3, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "1"), scaleAt(50*s, "3")}},
-		"dead":                   {topology: threeSync, replicas: 2, promotions: 1, faults: []fault{never("node:2"), scaleAt(s, "2")}},
-		"dead, and not the last": {topology: threeSyncRequired, replicas: 1, promotions: 1, faults: []fault{never("node:1"), scaleAt(s, "1")}},
-		"dead half of a pair":    {topology: twoSync, replicas: 1, faults: []fault{never("node:1"), scaleAt(s, "1")}},
+		"asynchronous": {
+			topology:   twoSyncAndAsync,
+			replicas:   2,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "2")},
+		},
+		"witness": {
+			topology:   withWitness,
+			replicas:   2,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "2")},
+		},
+		"witness, and back": {
+			topology:   withWitness,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "1"), scaleAt(50*s, "3")},
+		},
+		"dead": {
+			topology:   threeSync,
+			replicas:   2,
+			promotions: 1,
+			faults:     []fault{never("node:2"), scaleAt(s, "2")},
+		},
+		"dead, and not the last": {
+			topology:   threeSyncRequired,
+			replicas:   1,
+			promotions: 1,
+			faults:     []fault{never("node:1"), scaleAt(s, "1")},
+		},
+		"dead half of a pair": {topology: twoSync, replicas: 1, faults: []fault{never("node:1"), scaleAt(s, "1")}},
 		"dead half of a pair that needs both": {
-			topology: twoSync, replicas: 1, faults: []fault{never("node:1"), scaleAt(s, "1")}, change: func(p *plan) { p.readings.TwoReplicasNeedMajority = true; later(p) },
+			topology: twoSync,
+			replicas: 1,
+			faults:   []fault{never("node:1"), scaleAt(s, "1")},
+			change:   func(p *plan) { p.readings.TwoReplicasNeedMajority = true; later(p) },
 		},
-		"a fixed number of secondaries": {topology: twoSyncAll, replicas: 1, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "1")}},
+		"a fixed number of secondaries": {
+			topology:   twoSyncAll,
+			replicas:   1,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "1")},
+		},
 		"clusterType NONE": {
-			topology: threeSync, replicas: 1, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "1")}, change: func(p *plan) { p.topology.none = true },
+			topology:   threeSync,
+			replicas:   1,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "1")},
+			change:     func(p *plan) { p.topology.none = true },
 		},
-		"dead primary":        {topology: threeSync, replicas: 2, faults: []fault{{at: quiet, what: "move", who: "node:2"}, {at: quiet + 20*s, what: "never", who: "node:2"}, scaleAt(21*s, "2")}},
-		"durability Required": {topology: threeSyncRequired, replicas: 1, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "1")}},
-		"an old manifest":     {topology: threeSync, replicas: 3, promotions: 1, gap: noPause, faults: []fault{{at: quiet, what: "old-manifest", other: "1"}}},
+		"dead primary": {
+			topology: threeSync,
+			replicas: 2,
+			faults: []fault{
+				{at: quiet, what: "move", who: "node:2"},
+				{at: quiet + 20*s, what: "never", who: "node:2"},
+				scaleAt(21*s, "2"),
+			},
+		},
+		"durability Required": {
+			topology:   threeSyncRequired,
+			replicas:   1,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "1")},
+		},
+		"an old manifest": {
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{{at: quiet, what: "old-manifest", other: "1"}},
+		},
 		"an old manifest after a reversed removal": {
-			topology: threeSync, replicas: 3, promotions: 1, faults: []fault{scaleAt(0, "2"), scaleAt(3*s, "3"), {at: quiet + 40*s, what: "old-manifest", other: "2"}},
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			faults: []fault{
+				scaleAt(0, "2"),
+				scaleAt(3*s, "3"),
+				{at: quiet + 40*s, what: "old-manifest", other: "2"},
+			},
 		},
 		"an old manifest, and the status is lost": {
-			topology: threeSync, replicas: 3, promotions: 1, faults: []fault{{at: quiet, what: "old-manifest", other: "1"}, {at: quiet + 9*s, what: "status-delete"}},
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			faults: []fault{
+				{at: quiet, what: "old-manifest", other: "1"},
+				{at: quiet + 9*s, what: "status-delete"},
+			},
 		},
 		"it was down when it was removed": {
-			topology: threeSync, replicas: 3, promotions: 1, traced: []string{"drop the former group on ag1-2: <nil>"},
-			faults: []fault{{at: quiet, what: "poweroff", who: "node:2", length: 50 * s}, scaleAt(s, "2"), scaleAt(70*s, "3")},
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			traced:     []string{"drop the former group on ag1-2: <nil>"},
+			faults: []fault{
+				{at: quiet, what: "poweroff", who: "node:2", length: 50 * s},
+				scaleAt(s, "2"),
+				scaleAt(70*s, "3"),
+			},
 		},
 		"recreated over a volume from before a removal": {
-			topology: threeSync, replicas: 3, promotions: 2,
-			faults: []fault{{at: quiet, what: "poweroff", who: "node:2", length: 60 * s}, scaleAt(s, "1"), {at: quiet + 90*s, what: "recreate"}},
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 2,
+			faults: []fault{
+				{at: quiet, what: "poweroff", who: "node:2", length: 60 * s},
+				scaleAt(s, "1"),
+				{at: quiet + 90*s, what: "recreate"},
+			},
 		},
-		"the transaction log does not reach back": {topology: threeSync, replicas: 3, promotions: 1, gap: noPause, faults: outdated, traced: []string{"re-seed ag1-2"}},
-		"the old copy is refused":                 {topology: threeSync, replicas: 3, promotions: 1, gap: noPause, faults: outdated, change: func(p *plan) { p.readings.RefusedStaysOut = true }},
+		"the transaction log does not reach back": {
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     outdated,
+			traced:     []string{"re-seed ag1-2"},
+		},
+		"the old copy is refused": {
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     outdated,
+			change:     func(p *plan) { p.readings.RefusedStaysOut = true },
+		},
 	}
 	for at := 500 * time.Millisecond; at < 7*s; at += s {
-		cases["reversed after "+at.String()] = scalingCase{topology: threeSync, replicas: 3, promotions: 1, gap: noPause, faults: []fault{scaleAt(0, "2"), scaleAt(at, "3")}}
+		cases["reversed after "+at.String()] = scalingCase{
+			topology:   threeSync,
+			replicas:   3,
+			promotions: 1,
+			gap:        noPause,
+			faults:     []fault{scaleAt(0, "2"), scaleAt(at, "3")},
+		}
 		for name, topology := range map[string]int{"Preferred": threeSync, "Required": threeSyncRequired} {
-			cases[name+": one that stays is evicted, and the primary is lost after "+(3*at).String()] = scalingCase{topology: topology, replicas: 2, faults: []fault{
-				scaleAt(0, "2"), {at: quiet, what: "evict", who: "node:1", length: 30 * s, aim: "rule", nth: 1},
-				{at: quiet + 3*s + 3*at, what: "poweroff", who: "node:0", length: 50 * s},
-			}}
+			cases[name+": one that stays is evicted, and the primary is lost after "+
+				(3*at).String()] = scalingCase{
+				topology: topology,
+				replicas: 2,
+				faults: []fault{
+					scaleAt(0, "2"),
+					{at: quiet, what: "evict", who: "node:1", length: 30 * s, aim: "rule", nth: 1},
+					{at: quiet + 3*s + 3*at, what: "poweroff", who: "node:0", length: 50 * s},
+				},
+			}
 		}
 		cases["the primary is lost after "+at.String()] = scalingCase{
-			topology: fourSync, replicas: 3, faults: []fault{scaleAt(0, "3"), {at: quiet + at, what: "poweroff", who: "primary", length: 50 * s}},
+			topology: fourSync,
+			replicas: 3,
+			faults:   []fault{scaleAt(0, "3"), {at: quiet + at, what: "poweroff", who: "primary", length: 50 * s}},
 		}
 	}
 	for name, c := range cases {
@@ -150,15 +307,30 @@ func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 
 	const s = time.Second
 	for name, c := range map[string]scalingCase{
-		"writes go on": {topology: threeSyncRequired, promotions: 1, gap: 15 * s, faults: []fault{
-			{at: quiet, what: "evict", who: "node:1", length: 30 * s, aim: "rule", nth: 1},
-		}},
-		"before it has left the recorded set": {topology: threeSyncRequired, promotions: 1, gap: 15 * s, faults: []fault{
-			{at: quiet + 1800*time.Millisecond, what: "evict", who: "node:1", length: 30 * s},
-		}},
-		"commits are on two replicas again": {topology: threeSync, promotions: 1, traced: []string{"k 1 of [ag1-0 ag1-1 ag1-2] (rule 8)"}, faults: []fault{
-			{at: quiet + 2*s, what: "poweroff", who: "node:1", length: 60 * s},
-		}},
+		"writes go on": {
+			topology:   threeSyncRequired,
+			promotions: 1,
+			gap:        15 * s,
+			faults: []fault{
+				{at: quiet, what: "evict", who: "node:1", length: 30 * s, aim: "rule", nth: 1},
+			},
+		},
+		"before it has left the recorded set": {
+			topology:   threeSyncRequired,
+			promotions: 1,
+			gap:        15 * s,
+			faults: []fault{
+				{at: quiet + 1800*time.Millisecond, what: "evict", who: "node:1", length: 30 * s},
+			},
+		},
+		"commits are on two replicas again": {
+			topology:   threeSync,
+			promotions: 1,
+			traced:     []string{"k 1 of [ag1-0 ag1-1 ag1-2] (rule 8)"},
+			faults: []fault{
+				{at: quiet + 2*s, what: "poweroff", who: "node:1", length: 60 * s},
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -171,11 +343,20 @@ func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 // The only other copy is asynchronous when the primary is lost, so a person must force it.
 func TestAReplicaThatIsForcedWhileItCatchesUpBecomesSynchronous(t *testing.T) {
 	t.Parallel()
-	lost := fault{at: quiet + 30*time.Second, what: "never", who: "node:0", aim: "role SECONDARY", nth: 1, delay: 600 * time.Millisecond}
+	lost := fault{
+		at:    quiet + 30*time.Second,
+		what:  "never",
+		who:   "node:0",
+		aim:   "role SECONDARY",
+		nth:   1,
+		delay: 600 * time.Millisecond,
+	}
 	for topology, replicas := range map[int]int{threeSync: 3, twoSync: 2} {
 		scalingCase{
-			topology: topology, replicas: replicas, faults: []fault{scaleAt(0, "1"), scaleAt(30*time.Second, strconv.Itoa(replicas)), lost},
-			traced: []string{"forces a failover to ag1-1"},
+			topology: topology,
+			replicas: replicas,
+			faults:   []fault{scaleAt(0, "1"), scaleAt(30*time.Second, strconv.Itoa(replicas)), lost},
+			traced:   []string{"forces a failover to ag1-1"},
 		}.run(t)
 	}
 }

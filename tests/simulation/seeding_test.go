@@ -23,8 +23,15 @@ func TestCI_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 	timings.SeedStep = 2500 * time.Millisecond
 	const moved = 16 * time.Minute
 	p := plan{
-		seed: 3, topology: topologies()[fourSync], timings: timings, hold: 300, threshold: 30, readings: engine.Readings{SeedingHangs: true},
-		heal: moved + 30*time.Second, end: moved + time.Minute, limit: moved + 5*time.Minute,
+		seed:      3,
+		topology:  topologies()[fourSync],
+		timings:   timings,
+		hold:      300,
+		threshold: 30,
+		readings:  engine.Readings{SeedingHangs: true},
+		heal:      moved + 30*time.Second,
+		end:       moved + time.Minute,
+		limit:     moved + 5*time.Minute,
 		faults: []fault{
 			{at: 150 * time.Second, what: "blank", who: "node:2"},
 			{at: 170 * time.Second, what: "poweroff", who: "primary", length: 2 * time.Minute},
@@ -47,9 +54,16 @@ func TestCI_ACopyWithoutItsLogIsReplaced(t *testing.T) {
 	const moved = 12 * time.Minute
 	for _, refused := range []bool{false, true} {
 		p := plan{
-			seed: 3, topology: topologies()[fourSync], timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-			readings: engine.Readings{RefusedStaysOut: refused}, people: people{drawn: true, reseed: true},
-			heal: moved + 30*time.Second, end: moved + time.Minute, limit: moved + 5*time.Minute,
+			seed:      3,
+			topology:  topologies()[fourSync],
+			timings:   engine.DefaultTimings(),
+			hold:      300,
+			threshold: 30,
+			readings:  engine.Readings{RefusedStaysOut: refused},
+			people:    people{drawn: true, reseed: true},
+			heal:      moved + 30*time.Second,
+			end:       moved + time.Minute,
+			limit:     moved + 5*time.Minute,
 			faults: []fault{
 				{at: 155 * time.Second, what: "move", who: "node:1"},
 				{at: 230 * time.Second, what: "restore-volume", who: "node:2"},
@@ -71,8 +85,14 @@ func TestADroppedCopyIsReplaced(t *testing.T) {
 	t.Parallel()
 	const moved = 4 * time.Minute
 	p := plan{
-		seed: 3, topology: topologies()[fourSync], timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-		heal: moved + 30*time.Second, end: moved + time.Minute, limit: moved + 5*time.Minute,
+		seed:      3,
+		topology:  topologies()[fourSync],
+		timings:   engine.DefaultTimings(),
+		hold:      300,
+		threshold: 30,
+		heal:      moved + 30*time.Second,
+		end:       moved + time.Minute,
+		limit:     moved + 5*time.Minute,
 		faults: []fault{
 			{at: 150 * time.Second, what: "take-out", who: "node:2"},
 			{at: 170 * time.Second, what: "drop-copy", who: "node:2"},
@@ -85,8 +105,9 @@ func TestADroppedCopyIsReplaced(t *testing.T) {
 	}
 }
 
-// After a forced failover the only other copy is suspended, and cannot continue from the primary's log. The person who does what
-// the status says, RESUME and then a new volume, gets a group that accepts writes, although its primary dials only every two minutes.
+// After a forced failover the only other copy is suspended, and cannot continue from the primary's log. The person who
+// does what the status says, RESUME and then a new volume, gets a group that accepts writes, although its primary dials
+// only every two minutes.
 func TestASuspendedCopyIsRebuiltAsTheStatusSays(t *testing.T) {
 	t.Parallel()
 	p := newPlan(47051)
@@ -96,7 +117,8 @@ func TestASuspendedCopyIsRebuiltAsTheStatusSays(t *testing.T) {
 	}
 }
 
-// The primary moves while it seeds a replica, and that seeding hangs under the next one. The group heals in the usual time.
+// The primary moves while it seeds a replica, and that seeding hangs under the next one. The group heals
+// in the usual time.
 func TestAHungSeedingIsRestartedSoon(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
@@ -105,12 +127,14 @@ func TestAHungSeedingIsRestartedSoon(t *testing.T) {
 	p.timings.SeedStep = 2 * time.Second
 	p.readings.SeedingHangs = true
 	r := simulate(t, p, passwords(t), true)
-	if r.failed() || !slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "seed again to") }) {
+	if r.failed() ||
+		!slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "seed again to") }) {
 		t.Error(r.text())
 	}
 }
 
-// A replica that left the commit rule with its volume counts again as soon as it is back, so that k returns to its target.
+// A replica that left the commit rule with its volume counts again as soon as it is back, so that k
+// returns to its target.
 func TestAReseededReplicaCountsAtOnce(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)

@@ -32,8 +32,13 @@ type server struct {
 func (n *node) startServer() *server {
 	w := n.c.w
 	s := &server{
-		proc: w.newProc(n.name+"/sql", n.sqlStation(), n.host), node: n, began: w.now(), done: map[engine.WaitID]error{},
-		waits: map[engine.WaitID]chan error{}, conns: map[engine.SessionID]*conn{}, links: map[engine.LinkID]*link{},
+		proc:  w.newProc(n.name+"/sql", n.sqlStation(), n.host),
+		node:  n,
+		began: w.now(),
+		done:  map[engine.WaitID]error{},
+		waits: map[engine.WaitID]chan error{},
+		conns: map[engine.SessionID]*conn{},
+		links: map[engine.LinkID]*link{},
 	}
 	n.server = s
 	n.c.upgrade.opens(n)
@@ -43,7 +48,8 @@ func (n *node) startServer() *server {
 	return s
 }
 
-// rename does what an instance manager does before its rounds begin: a server that is in no group gets the name of its pod.
+// rename does what an instance manager does before its rounds begin: a server that is in no group gets
+// the name of its pod.
 func (n *node) rename() {
 	if st := n.disk.Server; st != nil && st.ServerName != n.name && len(n.disk.Groups) == 0 {
 		renamed := *st

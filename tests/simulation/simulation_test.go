@@ -97,7 +97,8 @@ var usualSeeds = map[string]struct {
 // garbage is how much is left to lie for each schedule that runs.
 const garbage = 128 << 20
 
-// TestMain collects garbage only when there is much of it: each schedule makes little that lives, and much that does not.
+// TestMain collects garbage only when there is much of it: each schedule makes little that lives, and
+// much that does not.
 // GOGC overrides that, for runs with large schedules.
 func TestMain(m *testing.M) {
 	if os.Getenv("GOGC") == "" {
@@ -127,8 +128,11 @@ func TestSeeds(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := batch{
-		keep: keep, tracing: os.Getenv("SIM_TRACE") != "", twice: os.Getenv("SIM_TWICE") != "",
-		shrinking: (os.Getenv("SIM_SHRINK") != "0" && keep == nil && os.Getenv("SIM_TRACE") == "") || os.Getenv("SIM_SHRINK") == "1",
+		keep:    keep,
+		tracing: os.Getenv("SIM_TRACE") != "",
+		twice:   os.Getenv("SIM_TWICE") != "",
+		shrinking: (os.Getenv("SIM_SHRINK") != "0" && keep == nil && os.Getenv("SIM_TRACE") == "") ||
+			os.Getenv("SIM_SHRINK") == "1",
 	}
 	if text := os.Getenv("SIM_SEEDS"); text != "" {
 		if b.class, err = classNamed(os.Getenv("SIM_CLASS")); err != nil {
@@ -196,7 +200,8 @@ func parseSeeds(t *testing.T, lists ...string) []uint64 {
 	return all
 }
 
-// writeDigests writes a line for each seed, in order, to compare schedules before and after a change that must not alter them.
+// writeDigests writes a line for each seed, in order, to compare schedules before and after a change that
+// must not alter them.
 func writeDigests(t *testing.T, file string, digests map[uint64]string) {
 	t.Helper()
 	if file == "" {
@@ -264,8 +269,10 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 		}
 	})
 	took := time.Since(began)
-	fmt.Printf("class %s: %d schedules, %d failed, %d met a known limit, %d promotions, %d acknowledged commits, %s simulated in %s (%.1f schedules a second)\n",
-		b.class.name, len(seeds), failed, limited, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
+	fmt.Printf("class %s: %d schedules, %d failed, %d met a known limit, %d promotions, %d acknowledged commits, "+
+		"%s simulated in %s (%.1f schedules a second)\n",
+		b.class.name, len(seeds), failed, limited, promotions, commits, simulated.Round(time.Minute),
+		took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
 	if exams.restores > 0 {
 		fmt.Println(exams)
 	}

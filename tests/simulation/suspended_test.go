@@ -15,8 +15,15 @@ import (
 // scripted is a plan with these faults and nothing that is drawn.
 func scripted(topology int, faults ...fault) plan {
 	return plan{
-		seed: 1, topology: topologies()[topology], timings: engine.DefaultTimings(), hold: 300, threshold: 30,
-		heal: 400 * time.Second, end: 420 * time.Second, limit: 600 * time.Second, faults: faults,
+		seed:      1,
+		topology:  topologies()[topology],
+		timings:   engine.DefaultTimings(),
+		hold:      300,
+		threshold: 30,
+		heal:      400 * time.Second,
+		end:       420 * time.Second,
+		limit:     600 * time.Second,
+		faults:    faults,
 	}
 }
 
@@ -34,20 +41,53 @@ func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 		replica   int
 		suspended bool
 	}{
-		"the old primary after a forced failover": {plan: scripted(twoSync,
-			fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second},
-			fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 80 * time.Second},
-			fault{at: at + 45*time.Second, what: "order-force", who: "node:1"},
-			fault{at: at + 200*time.Second, what: "kill", who: "node:0"}), replica: 0, suspended: true},
-		"a person's suspension, and a crash": {plan: scripted(threeSync,
-			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "kill", who: "node:1"}), replica: 1, suspended: true},
-		"a person's suspension, and a clean stop": {plan: scripted(threeSync,
-			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "delete-pod", who: "node:1"}), replica: 1, suspended: true},
-		"a clean stop":                          {plan: scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"}), replica: 1, suspended: false},
+		"the old primary after a forced failover": {
+			plan: scripted(twoSync,
+				fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second},
+				fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 80 * time.Second},
+				fault{at: at + 45*time.Second, what: "order-force", who: "node:1"},
+				fault{at: at + 200*time.Second, what: "kill", who: "node:0"}),
+			replica:   0,
+			suspended: true,
+		},
+		"a person's suspension, and a crash": {
+			plan: scripted(threeSync,
+				fault{at: at, what: "hand-suspend", who: "node:1"}, fault{
+					at:   at + 20*time.Second,
+					what: "kill",
+					who:  "node:1",
+				}),
+			replica:   1,
+			suspended: true,
+		},
+		"a person's suspension, and a clean stop": {
+			plan: scripted(threeSync,
+				fault{at: at, what: "hand-suspend", who: "node:1"}, fault{
+					at:   at + 20*time.Second,
+					what: "delete-pod",
+					who:  "node:1",
+				}),
+			replica:   1,
+			suspended: true,
+		},
+		"a clean stop": {
+			plan:      scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"}),
+			replica:   1,
+			suspended: false,
+		},
 		"a clean stop under a manager of 0.2.0": {plan: of020, replica: 1, suspended: false},
-		"a clean stop, and a failover meanwhile": {plan: scripted(fiveSync,
-			fault{at: at, what: "delete-pod", who: "node:1"}, fault{at: at + 2*time.Second, what: "poweroff", who: "node:1", length: time.Minute},
-			fault{at: at + 10*time.Second, what: "kill", who: "primary"}), replica: 1, suspended: false},
+		"a clean stop, and a failover meanwhile": {
+			plan: scripted(fiveSync,
+				fault{at: at, what: "delete-pod", who: "node:1"}, fault{
+					at:     at + 2*time.Second,
+					what:   "poweroff",
+					who:    "node:1",
+					length: time.Minute,
+				},
+				fault{at: at + 10*time.Second, what: "kill", who: "primary"}),
+			replica:   1,
+			suspended: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -58,7 +98,8 @@ func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 			replica := r.seen.Replicas[tt.replica]
 			suspended := slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool { return db.Suspended })
 			if suspended != tt.suspended || replica.Local.Role != ag.RoleSecondary {
-				t.Errorf("%s is %s, suspended: %t; want SECONDARY, %t\n%s", replica.Name, replica.Local.Role, suspended, tt.suspended, r.text())
+				t.Errorf("%s is %s, suspended: %t; want SECONDARY, %t\n%s",
+					replica.Name, replica.Local.Role, suspended, tt.suspended, r.text())
 			}
 		})
 	}

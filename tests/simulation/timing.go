@@ -55,7 +55,8 @@ func (i *injector) retimes(f fault) bool {
 			case "lease":
 				t.LeaseSeconds, t.MarginMilliseconds = ptr.To[int32](50), ptr.To[int32](3000)
 			case "authority":
-				t.AuthoritySeconds, t.StatementSeconds, t.MarginMilliseconds = ptr.To[int32](12), ptr.To[int32](5), ptr.To[int32](3000)
+				t.AuthoritySeconds, t.StatementSeconds, t.MarginMilliseconds = ptr.To[int32](12), ptr.To[int32](5),
+					ptr.To[int32](3000)
 			}
 		})
 	case "crash-loop-delay":
@@ -124,5 +125,9 @@ func outlastsOldWait(p *plan, r *rand.Rand) {
 	for i := range p.faults {
 		p.faults[i].at += rolledOut
 	}
-	p.hit(fault{at: quiet, what: "lengthen", other: "lease"}, fault{at: quiet + rolledOut, what: "old-timing", length: 90 * time.Second})
+	p.hit(fault{at: quiet, what: "lengthen", other: "lease"}, fault{
+		at:     quiet + rolledOut,
+		what:   "old-timing",
+		length: 90 * time.Second,
+	})
 }

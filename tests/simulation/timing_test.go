@@ -30,7 +30,11 @@ func TestOnlyLaterSeedsChangeTheTiming(t *testing.T) {
 
 func TestAPrimaryThatKeepsCrashingTakesItsRoleAgain(t *testing.T) {
 	t.Parallel()
-	p := ordinaryWith(2, fault{at: quiet, what: "crash-loop-delay", other: "60"}, fault{at: quiet, what: "kill", who: "primary"},
+	p := ordinaryWith(2, fault{at: quiet, what: "crash-loop-delay", other: "60"}, fault{
+		at:   quiet,
+		what: "kill",
+		who:  "primary",
+	},
 		fault{at: quiet + 40*time.Second, what: "kill", who: "primary"})
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if h := r.status.History; r.failed() || h[0].From != "ag1-1" || h[0].To != "ag1-1" {
@@ -41,7 +45,11 @@ func TestAPrimaryThatKeepsCrashingTakesItsRoleAgain(t *testing.T) {
 // A manager of 0.1.0 does not report its timing, and is promoted with a longer write lease than it renews.
 func TestALongerTimingWithManagersThatDoNotReportTheirs(t *testing.T) {
 	t.Parallel()
-	p := ordinaryWith(2, fault{at: quiet, what: "lengthen", other: "lease"}, fault{at: quiet + 5*time.Second, what: "move", who: "node:1"},
+	p := ordinaryWith(2, fault{at: quiet, what: "lengthen", other: "lease"}, fault{
+		at:   quiet + 5*time.Second,
+		what: "move",
+		who:  "node:1",
+	},
 		fault{at: quiet + 25*time.Second, what: "isolate", who: "node:1", length: 90 * time.Second})
 	p.released = []int{0, 1, 2}
 	p.without = []string{noPromise}

@@ -119,9 +119,16 @@ func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 	g.Spec.RelaxAfterSeconds = 15
 	g.Spec.MaxSwitchoverDelaySeconds = 60
 	g.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{
-		FailoverThresholdSeconds: 30, HealthThreshold: "system", HealthCheckIntervalSeconds: 10, HealthCheckTimeoutSeconds: 15, HealthCheckFailures: 2,
-		FailsafeHoldOffSeconds: 300, ForceFailoverGracePeriodSeconds: 300, MinTimeBetweenFailoversSeconds: 60, PrimaryStabilityWindowSeconds: 300,
-		Timing: v1alpha1.TimingSpec{Profile: v1alpha1.TimingBalanced},
+		FailoverThresholdSeconds:        30,
+		HealthThreshold:                 "system",
+		HealthCheckIntervalSeconds:      10,
+		HealthCheckTimeoutSeconds:       15,
+		HealthCheckFailures:             2,
+		FailsafeHoldOffSeconds:          300,
+		ForceFailoverGracePeriodSeconds: 300,
+		MinTimeBetweenFailoversSeconds:  60,
+		PrimaryStabilityWindowSeconds:   300,
+		Timing:                          v1alpha1.TimingSpec{Profile: v1alpha1.TimingBalanced},
 	}
 	g.Spec.PreStopFailover.TimeoutSeconds = 30
 	return g

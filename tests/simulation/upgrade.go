@@ -17,7 +17,8 @@ import (
 )
 
 // An upgrade to the next major version. The choices are the product's; this file stands in for the reconciler, which
-// reads the facts, deletes pods and writes status.version. An image is named after its major version. mu is held everywhere.
+// reads the facts, deletes pods and writes status.version. An image is named after its major version. mu
+// is held everywhere.
 
 // upgrade is the state of a group whose spec.image has changed.
 type upgrade struct {
@@ -33,7 +34,11 @@ type upgrade struct {
 
 // drawUpgrade is the ingredient. Its length is that of the upgrade scripts.
 func drawUpgrade(d dice) []fault {
-	return []fault{{what: "upgrade", other: d.oneOf("online", "suspends", ""), length: span(d.Rand, time.Second, 20*time.Second)}}
+	return []fault{{
+		what:   "upgrade",
+		other:  d.oneOf("online", "suspends", ""),
+		length: span(d.Rand, time.Second, 20*time.Second),
+	}}
 }
 
 // upgrading strikes the faults of this file, and reports whether f is one.
@@ -42,7 +47,14 @@ func (i *injector) upgrading(f fault, n *node) bool {
 	switch {
 	case f.what == "upgrade" && c.upgrade == nil && c.api.group.Status.InitializationComplete:
 		old := cmp.Or(i.plan.major, 16)
-		c.upgrade = &upgrade{c: c, old: old, new: old + 1, scripts: f.length, opened: map[*engine.Disk]int{}, image: map[*node]int{}}
+		c.upgrade = &upgrade{
+			c:       c,
+			old:     old,
+			new:     old + 1,
+			scripts: f.length,
+			opened:  map[*engine.Disk]int{},
+			image:   map[*node]int{},
+		}
 		for _, n := range c.nodes {
 			n.config.Major, c.upgrade.opened[n.disk], c.upgrade.image[n] = old, old, old
 			n.config.Readings.NewerCopyOnline = f.other == "online"
@@ -138,8 +150,11 @@ func (u *upgrade) passed(r agops.Report) {
 		u.record(p.Local.Version)
 	}
 	versions := images.Upgrade{
-		Group: u.c.api.group, Image: v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.new), Version: versionOf(u.new)},
-		Images: map[string]string{}, Snapshot: r.Snapshot, Operation: r.Authority.Operation != nil,
+		Group:     u.c.api.group,
+		Image:     v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.new), Version: versionOf(u.new)},
+		Images:    map[string]string{},
+		Snapshot:  r.Snapshot,
+		Operation: r.Authority.Operation != nil,
 	}
 	for _, n := range u.c.nodes {
 		versions.Images[n.name] = strconv.Itoa(u.image[n])
@@ -150,8 +165,12 @@ func (u *upgrade) passed(r agops.Report) {
 func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.RolloutFacts {
 	g, holder := c.api.group, r.Pass().Holder()
 	facts := workload.RolloutFacts{
-		Replicas: g.ReplicaNames(), Outdated: outdated, Holder: holder, Successor: r.Decision.Successor,
-		Recovering: len(r.Memory.Recoveries) > 0, Alone: len(c.nodes) == 1,
+		Replicas:   g.ReplicaNames(),
+		Outdated:   outdated,
+		Holder:     holder,
+		Successor:  r.Decision.Successor,
+		Recovering: len(r.Memory.Recoveries) > 0,
+		Alone:      len(c.nodes) == 1,
 	}
 	if r.Authority.Operation != nil || len(r.Outcomes) > 0 {
 		facts.Busy = "the group is changing"
@@ -179,7 +198,9 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 
 func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 	if next, _ := workload.NextRollout(facts); next != "" && !r.Snapshot.Find(next).Recovering() {
-		if to := r.Snapshot.Find(facts.Successor); next == facts.Holder && to != nil && c.moveWait.Holds(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
+		if to := r.Snapshot.Find(facts.Successor); next == facts.Holder &&
+			to != nil &&
+			c.moveWait.Holds(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
 			return
 		}
 		c.node(next).deletePod()
@@ -189,7 +210,12 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 }
 
 func caughtUp(r *ag.Replica) bool {
-	return r.Local.Role == ag.RoleSecondary && r.Remote != nil && r.Remote.Connected && !slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
-		return r.Mode != ag.ModeConfigurationOnly && d.Sync != ag.SyncSynchronized && (r.Mode == ag.ModeSynchronous || d.Sync != ag.SyncSynchronizing)
-	})
+	return r.Local.Role == ag.RoleSecondary &&
+		r.Remote != nil &&
+		r.Remote.Connected &&
+		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
+			return r.Mode != ag.ModeConfigurationOnly &&
+				d.Sync != ag.SyncSynchronized &&
+				(r.Mode == ag.ModeSynchronous || d.Sync != ag.SyncSynchronizing)
+		})
 }

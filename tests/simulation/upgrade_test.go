@@ -19,7 +19,8 @@ func TestOnlyTheLastLockKeepsAnOlderServerFromUpgradedFiles(t *testing.T) {
 	}
 	sample(t, 1, 2)
 	p.without = []string{"last lock"}
-	if r := simulate(t, p, passwords(t), false); !strings.Contains(strings.Join(r.violations, "\n"), "opens with major version 16 a volume of 17") {
+	if r := simulate(t, p, passwords(t), false); !strings.Contains(strings.Join(r.violations, "\n"),
+		"opens with major version 16 a volume of 17") {
 		t.Errorf("without the lock: %q", r.violations)
 	}
 }

@@ -38,7 +38,8 @@ func (k *checker) struck(f fault, n *node) {
 		if l := k.c.faults.leader(); l != nil {
 			h = l.host
 		}
-	case "isolate", "cut-control", "freeze", "stand", "island", "one-way", "only-endpoints", "only-api", "unseen", "cut-api":
+	case "isolate", "cut-control", "freeze", "stand", "island", "one-way", "only-endpoints", "only-api", "unseen",
+		"cut-api":
 		h = n.host // of a controller that shares the machine
 	default:
 		return
@@ -83,7 +84,8 @@ func (k *checker) judged(by *controller, w ag.Writes) {
 	if v.okSince > 0 && v.by == by.proc {
 		from := max(v.okSince, k.failingSince(), v.troubled[nil], v.troubled[by.host])
 		if now-from > noticeWithin+k.c.deceivedFor() {
-			k.violation("verdict: \"writes OK\" stood for %s in which no commit through the write Service succeeded", (now - from).Round(10*time.Millisecond))
+			k.violation("verdict: \"writes OK\" stood for %s in which no commit through the write Service succeeded",
+				(now - from).Round(10*time.Millisecond))
 		}
 	}
 	switch {
@@ -124,9 +126,11 @@ func (k *checker) failingSince() time.Duration {
 	since := wr.unanswered
 	over := k.verdicts.lastFaultEnd(wr.node.host, k.c.w.now())
 	if since < over {
-		since = over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
+		// nothing repeats a request that a cut has swallowed: its client waits until it gives up
+		since = over + writeWait
 	}
-	if k.verdicts.servedBy != wr.node { // the label has moved: what this replica refused earlier did not come through the Service
+	// the label has moved: what this replica refused earlier did not come through the Service
+	if k.verdicts.servedBy != wr.node {
 		since = max(since, k.verdicts.servedAt+idlePace+idlePace/4)
 	}
 	return since

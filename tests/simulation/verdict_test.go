@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// The replication traffic of all replicas is dropped, and nothing else. The checker sees to it that "writes OK" ends in time.
+// The replication traffic of all replicas is dropped, and nothing else. The checker sees to it that
+// "writes OK" ends in time.
 func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T) {
 	t.Parallel()
 	for _, waits := range []bool{false, true} {
@@ -34,7 +35,8 @@ func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T)
 	}
 }
 
-// A pass waits for a secondary whose machine is off, and the primary falls silent too before it has shown a waiting commit.
+// A pass waits for a secondary whose machine is off, and the primary falls silent too before it has shown
+// a waiting commit.
 // The checker sees to it that "writes OK" ends in time, wherever in the pass that happens.
 func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T) {
 	t.Parallel()

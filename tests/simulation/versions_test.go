@@ -25,9 +25,17 @@ func TestCI_AGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
 				sample(t, major+i, 2)
 				const made = 20 * time.Minute
 				p := plan{
-					seed: uint64(major), topology: topologies()[0], timings: engine.DefaultTimings(), hold: 300, threshold: 30, //nolint:gosec // a seed
-					major: major, firstStart: 12 * time.Minute, readings: engine.Readings{GroupNeedsSysadmin: sysadmin},
-					heal: made + 6*time.Minute, end: made + 8*time.Minute, limit: made + 12*time.Minute,
+					seed:       uint64(major),
+					topology:   topologies()[0],
+					timings:    engine.DefaultTimings(),
+					hold:       300,
+					threshold:  30, //nolint:gosec // a seed
+					major:      major,
+					firstStart: 12 * time.Minute,
+					readings:   engine.Readings{GroupNeedsSysadmin: sysadmin},
+					heal:       made + 6*time.Minute,
+					end:        made + 8*time.Minute,
+					limit:      made + 12*time.Minute,
 					faults: []fault{
 						{at: 11 * time.Minute, what: "cut-endpoints", who: "node:1", length: 5 * time.Minute},
 						{at: made, what: "move", who: "secondary:0"},

@@ -32,7 +32,11 @@ func oneLarge(faults ...fault) plan {
 	p.topology.secondDatabase = false
 	p.size = &size{gigabytes: 2048, rate: 20, measured: true, patient: true}
 	p.timings.SeedGigabyte = gigabyteAt(1200)
-	p.timings.Costs = engine.Costs{ShipGigabyte: gigabyteAt(1200), RedoGigabyte: gigabyteAt(50), UndoGigabyte: gigabyteAt(50)}
+	p.timings.Costs = engine.Costs{
+		ShipGigabyte: gigabyteAt(1200),
+		RedoGigabyte: gigabyteAt(50),
+		UndoGigabyte: gigabyteAt(50),
+	}
 	return p
 }
 
@@ -65,8 +69,17 @@ func workloadCases(redo time.Duration) []workloadCase {
 		{name: "crash", faults: []fault{{what: "kill", who: "primary"}}, moves: 1},
 		{name: "switchover", faults: []fault{{what: "move", who: "node:1"}}, moves: 1},
 		{name: "rollout", faults: []fault{{what: "rollout"}}, moves: 1, canWait: true},
-		{name: "cordon", faults: []fault{{what: "cordon", who: "primary", other: marks()[0], length: redo + 20*time.Second}}, moves: 1, canWait: true},
-		{name: "drain", faults: []fault{{what: "drain", who: "primary", other: marks()[0], length: 30 * time.Second}}, moves: 1},
+		{
+			name:    "cordon",
+			faults:  []fault{{what: "cordon", who: "primary", other: marks()[0], length: redo + 20*time.Second}},
+			moves:   1,
+			canWait: true,
+		},
+		{
+			name:   "drain",
+			faults: []fault{{what: "drain", who: "primary", other: marks()[0], length: 30 * time.Second}},
+			moves:  1,
+		},
 		{name: "rebuild", faults: []fault{{what: "lose-volume", who: "node:2", length: 5 * time.Second}}},
 	}
 }
@@ -109,7 +122,12 @@ func TestWorkload_AHundredDatabases(t *testing.T) {
 	cases := workloadCases(40 * time.Second)
 	var slowViews []fault
 	for i, who := range []string{"node:0", "node:1", "node:2"} {
-		slowViews = append(slowViews, fault{at: time.Duration(i-19) * time.Second, what: "slow-views", who: who, other: "2s"})
+		slowViews = append(slowViews, fault{
+			at:    time.Duration(i-19) * time.Second,
+			what:  "slow-views",
+			who:   who,
+			other: "2s",
+		})
 	}
 	for _, c := range cases[:2] {
 		c.readings = 3 * 2 * 2 * time.Second // three steps need a reading, which has two such views
@@ -144,7 +162,8 @@ func downtimeOf(name string, outages []outage) downtime {
 }
 
 func (d downtime) String() string {
-	return fmt.Sprintf("%s was down for %.1f s of the server's own work and %.1f s more (outages: %d)", d.database, d.own.Seconds(), d.added.Seconds(), d.outages)
+	return fmt.Sprintf("%s was down for %.1f s of the server's own work and %.1f s more (outages: %d)",
+		d.database, d.own.Seconds(), d.added.Seconds(), d.outages)
 }
 
 // run checks the downtime of every database. It prints that of the first database, and the worst of the others.
@@ -155,7 +174,8 @@ func (c workloadCase) run(t *testing.T, p plan) {
 	}
 	r := simulate(t, p, passwords(t), os.Getenv("SIM_TRACE") != "")
 	if r.failed() || r.promotions != 1+c.moves {
-		t.Errorf("%d changes of the primary and the violations %q, want %d and none", r.promotions-1, r.violations, c.moves)
+		t.Errorf("%d changes of the primary and the violations %q, want %d and none",
+			r.promotions-1, r.violations, c.moves)
 	}
 	var all []downtime
 	for _, name := range p.topology.written() {
@@ -191,7 +211,8 @@ func TestProgress_OnlyAFaultExcusesAnInterruption(t *testing.T) {
 			p := oneLarge(first, fault{at: 80 * time.Second, what: what, who: "node:1"})
 			p.size.gigabytes = 200
 			r := simulate(t, p, passwords(t), false)
-			if r.failed() != want || (want && !strings.HasPrefix(r.violations[0], "progress: "+work+" was interrupted")) {
+			if r.failed() != want ||
+				(want && !strings.HasPrefix(r.violations[0], "progress: "+work+" was interrupted")) {
 				t.Error(r.text())
 			}
 		}

@@ -87,8 +87,15 @@ func (h *eventHeap) pop() event {
 
 func newWorld(seed uint64, tracing bool) *world {
 	return &world{
-		seed: seed, start: time.Now(), taken: map[time.Duration]bool{}, poke: make(chan struct{}, 1), quit: make(chan struct{}),
-		counters: map[counter]uint64{}, cuts: map[path]int{}, tracing: tracing, digest: 14695981039346656037,
+		seed:     seed,
+		start:    time.Now(),
+		taken:    map[time.Duration]bool{},
+		poke:     make(chan struct{}, 1),
+		quit:     make(chan struct{}),
+		counters: map[counter]uint64{},
+		cuts:     map[path]int{},
+		tracing:  tracing,
+		digest:   14695981039346656037,
 	}
 }
 

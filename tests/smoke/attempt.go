@@ -67,7 +67,9 @@ func (a *attempt) call(ctx context.Context, env []string, args ...string) (strin
 	cmd.Env = append(cmd.Env, env...)
 	if err := cmd.Run(); err != nil {
 		lines := strings.Split(strings.TrimSpace(out.String()+said.String()), "\n")
-		return "", fmt.Errorf("kubectl mssql%s: %w\n%s", cmdline.QuoteAll(args), err, strings.Join(lines[max(0, len(lines)-12):], "\n"))
+		return "", fmt.Errorf(
+			"kubectl mssql%s: %w\n%s", cmdline.QuoteAll(args), err, strings.Join(lines[max(0, len(lines)-12):], "\n"),
+		)
 	}
 	return strings.TrimSpace(out.String()), nil
 }
@@ -84,7 +86,18 @@ func (a *attempt) change(args ...string) { a.mssql(append(args, "--yes", "--time
 
 // query returns the values of a result of one column, with blanks between them.
 func (a *attempt) query(ctx context.Context, server, database, batch string, flags ...string) (string, error) {
-	out, err := a.call(ctx, nil, append([]string{"sql", server, "-d", database, "-o", "csv", "--timeout", "2m", "-Q", "SET NOCOUNT ON; " + batch}, flags...)...)
+	out, err := a.call(ctx, nil, append([]string{
+		"sql",
+		server,
+		"-d",
+		database,
+		"-o",
+		"csv",
+		"--timeout",
+		"2m",
+		"-Q",
+		"SET NOCOUNT ON; " + batch,
+	}, flags...)...)
 	_, values, _ := strings.Cut(out, "\n")
 	return strings.Join(strings.Fields(values), " "), err
 }

@@ -26,7 +26,8 @@ func (a *attempt) learnSecrets() {
 	}
 }
 
-// collect adds the state of the operator and of each server to the report. What it cannot get is said in the step's log.
+// collect adds the state of the operator and of each server to the report. What it cannot get is said in
+// the step's log.
 func (a *attempt) collect() {
 	_, _ = a.call(a.ctx, nil, "check")
 	var warnings []byte
@@ -37,7 +38,8 @@ func (a *attempt) collect() {
 		}
 		for _, e := range events.Items {
 			if o := e.InvolvedObject; e.Type == corev1.EventTypeWarning {
-				warnings = fmt.Appendf(warnings, "%s %s %s/%s %s: %s\n", e.CreationTimestamp.UTC(), o.Kind, namespace, o.Name, e.Reason, e.Message)
+				warnings = fmt.Appendf(warnings, "%s %s %s/%s %s: %s\n", e.CreationTimestamp.UTC(), o.Kind, namespace,
+					o.Name, e.Reason, e.Message)
 			}
 		}
 	}

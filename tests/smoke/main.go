@@ -1,5 +1,5 @@
-// Command smoke is make smoke: it takes the product through its features with the plugin, as a user would, and checks the rows
-// after each. It uses nothing that only the simulated server has. docs/contributing/trying.md describes it.
+// Command smoke is make smoke: it takes the product through its features with the plugin, as a user would, and checks
+// the rows after each. It uses nothing that only the simulated server has. docs/contributing/trying.md describes it.
 package main
 
 import (
@@ -33,7 +33,8 @@ func up(ctx context.Context, s *sandbox.Sandbox) (err error) {
 		return err
 	}
 	r.report.file = filepath.Join(cmp.Or(os.Getenv("REPORT"), "bin/smoke"), "smoke-report.tar.gz")
-	r.report.title = fmt.Sprintf("Smoke test of kubectl-mssql %s (%s) with %s on CLUSTER=%s", version.Get().Version, version.Get().Commit, s.Describe(), s.Mode)
+	r.report.title = fmt.Sprintf("Smoke test of kubectl-mssql %s (%s) with %s on CLUSTER=%s",
+		version.Get().Version, version.Get().Commit, s.Describe(), s.Mode)
 	if err := s.Agree(ctx); err != nil {
 		return err
 	}
@@ -49,7 +50,9 @@ func up(ctx context.Context, s *sandbox.Sandbox) (err error) {
 		if s.Cluster != nil {
 			fmt.Printf("The cluster's kubeconfig: %s\n", s.Cluster.Kubeconfig())
 		}
-		return exit.Errorf(exit.Unexpected, "attach the report to a bug report; to remove what is left: "+s.DownCommand(), "only %d of %d steps passed", n, len(chosen))
+		return exit.Errorf(exit.Unexpected,
+			"attach the report to a bug report; to remove what is left: "+s.DownCommand(),
+			"only %d of %d steps passed", n, len(chosen))
 	}
 	return s.Remove(ctx)
 }
@@ -58,7 +61,8 @@ func count(variable string, usual, most int) (int, error) {
 	text := strings.TrimSpace(os.Getenv(variable))
 	n, err := strconv.Atoi(cmp.Or(text, strconv.Itoa(usual)))
 	if err != nil || n < 1 || n > most {
-		return 0, exit.Errorf(exit.Usage, fmt.Sprintf("leave it out for %d", usual), "%s is %q; it must be a number from 1 to %d", variable, text, most)
+		return 0, exit.Errorf(exit.Usage, fmt.Sprintf("leave it out for %d", usual),
+			"%s is %q; it must be a number from 1 to %d", variable, text, most)
 	}
 	return n, nil
 }

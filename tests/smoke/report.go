@@ -67,7 +67,8 @@ func (r *report) table() string {
 	for _, res := range r.results {
 		fmt.Fprintf(&b, row, res.name, res.title, res.outcome, res.took.Round(time.Second))
 	}
-	fmt.Fprintf(&b, "\nSteps: %d passed, %d failed, %d not run, %d skipped.\n", r.count(passed), r.count(failed), r.count(notRun), r.count(skipped))
+	fmt.Fprintf(&b, "\nSteps: %d passed, %d failed, %d not run, %d skipped.\n",
+		r.count(passed), r.count(failed), r.count(notRun), r.count(skipped))
 	return b.String()
 }
 
@@ -75,7 +76,9 @@ func (r *report) summary() []byte {
 	text := []byte(r.table())
 	for _, res := range r.results {
 		if res.outcome != passed {
-			text = fmt.Appendf(text, "\n## %s (%s)\n\n```\n%s\n```\n", res.name, res.outcome, r.redact.Text([]byte(res.why)))
+			text = fmt.Appendf(
+				text, "\n## %s (%s)\n\n```\n%s\n```\n", res.name, res.outcome, r.redact.Text([]byte(res.why)),
+			)
 		}
 	}
 	return text
@@ -87,7 +90,12 @@ func (r *report) write() (err error) {
 	z := gzip.NewWriter(&packed)
 	w := tar.NewWriter(z)
 	for _, e := range append([]entry{{name: "report.md", content: r.summary()}}, r.entries...) {
-		header := w.WriteHeader(&tar.Header{Name: "smoke-report/" + e.name, Mode: 0o644, Size: int64(len(e.content)), ModTime: time.Now().Truncate(time.Second)})
+		header := w.WriteHeader(&tar.Header{
+			Name:    "smoke-report/" + e.name,
+			Mode:    0o644,
+			Size:    int64(len(e.content)),
+			ModTime: time.Now().Truncate(time.Second),
+		})
 		_, body := w.Write(e.content)
 		err = errors.Join(err, header, body)
 	}

@@ -25,7 +25,9 @@ func (a *attempt) begin(server string) {
 // insert repeats until the server has acknowledged the row, as an application would.
 func (a *attempt) insert(server string, id int) {
 	a.eventually(func(ctx context.Context) error {
-		_, err := a.query(ctx, server, orders, fmt.Sprintf("IF NOT EXISTS (SELECT 1 FROM %[1]s WHERE id = %[2]d) INSERT INTO %[1]s (id) VALUES (%[2]d)", a.table(), id))
+		_, err := a.query(ctx, server, orders, fmt.Sprintf(
+			"IF NOT EXISTS (SELECT 1 FROM %[1]s WHERE id = %[2]d) INSERT INTO %[1]s (id) VALUES (%[2]d)", a.table(), id,
+		))
 		return err
 	})
 }

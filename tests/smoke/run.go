@@ -43,7 +43,9 @@ func (r *run) all(ctx context.Context, steps []step) error {
 		}
 		fmt.Fprintf(r.Streams.Out, "== %d/%d %s\n", i+1, len(steps), s.title)
 		res := &r.report.results[i]
-		if j := slices.IndexFunc(r.report.results[:i], func(e result) bool { return e.outcome != passed && slices.Contains(s.needs, e.name) }); j >= 0 {
+		if j := slices.IndexFunc(r.report.results[:i], func(e result) bool {
+			return e.outcome != passed && slices.Contains(s.needs, e.name)
+		}); j >= 0 {
 			res.why = "it needs the step " + steps[j].name
 		} else {
 			r.one(ctx, res, i == len(steps)-1)

@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// group returns a healthy group of three replicas, and removes all other servers to free their memory. After a failed step it
-// is a new group: the old one can look healthy and still have a request that blocks the next.
+// group returns a healthy group of three replicas, and removes all other servers to free their memory. After a failed
+// step it is a new group: the old one can look healthy and still have a request that blocks the next.
 func (a *attempt) group() string {
 	if a.suspect {
 		a.current = ""
@@ -94,7 +94,9 @@ func (a *attempt) removeServers(except string) {
 		a.must(client.IgnoreNotFound(a.Client.Delete(a.ctx, server)))
 		a.eventually(func(ctx context.Context) error {
 			var left corev1.PersistentVolumeClaimList
-			err := cmp.Or(a.Client.DeleteAllOf(ctx, &corev1.PersistentVolumeClaim{}, in, of), a.Client.List(ctx, &left, in, of))
+			err := cmp.Or(
+				a.Client.DeleteAllOf(ctx, &corev1.PersistentVolumeClaim{}, in, of), a.Client.List(ctx, &left, in, of),
+			)
 			if err == nil && len(left.Items) > 0 {
 				err = fmt.Errorf("PVC %s is still being deleted", left.Items[0].Name)
 			}
@@ -105,7 +107,9 @@ func (a *attempt) removeServers(except string) {
 
 func (a *attempt) needsShell() {
 	if a.NoShell {
-		a.end(skipped, "the simulated server has no shell, because this machine has no static busybox for Linux; install one, or set SQLSERVER_IMAGE")
+		a.end(skipped,
+			"the simulated server has no shell, because this machine has no static busybox for Linux; install one, "+
+				"or set SQLSERVER_IMAGE")
 	}
 }
 
@@ -116,8 +120,18 @@ func (a *attempt) shell(pod, script string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	options := &corev1.PodExecOptions{Container: v1alpha1.ContainerName, Command: []string{"/bin/sh", "-c", script}, Stdout: true, Stderr: true}
-	target := clients.CoreV1().RESTClient().Post().Resource("pods").Namespace(a.Namespace).Name(pod).SubResource("exec").VersionedParams(options, clientgoscheme.ParameterCodec).URL()
+	options := &corev1.PodExecOptions{
+		Container: v1alpha1.ContainerName,
+		Command:   []string{"/bin/sh", "-c", script},
+		Stdout:    true,
+		Stderr:    true,
+	}
+	target := clients.CoreV1().RESTClient().Post().Resource("pods").
+		Namespace(a.Namespace).
+		Name(pod).
+		SubResource("exec").
+		VersionedParams(options, clientgoscheme.ParameterCodec).
+		URL()
 	overWebSocket, first := remotecommand.NewWebSocketExecutor(a.Config, http.MethodGet, target.String())
 	overSPDY, second := remotecommand.NewSPDYExecutor(a.Config, http.MethodPost, target)
 	either, err := remotecommand.NewFallbackExecutor(overWebSocket, overSPDY, func(err error) bool {

@@ -47,7 +47,10 @@ func try(ctx context.Context, t *testing.T, steps ...step) (outcomes []outcome, 
 	if s.Client, err = factory.New(flags, "").Client(); err != nil {
 		t.Fatal(err)
 	}
-	sa := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: "sa"}, Data: map[string][]byte{"password": []byte(secret)}}
+	sa := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: "sa"},
+		Data:       map[string][]byte{"password": []byte(secret)},
+	}
 	r := &run{Sandbox: s, writers: 2, commits: 3, scratch: dir}
 	r.report.file = filepath.Join(t.TempDir(), "report.tar.gz")
 	if err := errors.Join(s.Client.Create(ctx, sa), r.all(ctx, steps)); err != nil {
@@ -79,7 +82,12 @@ func TestSmoke_AFailedStepHidesOnlyThoseThatNeedIt(t *testing.T) {
 	if want := []outcome{failed, failed, notRun, notRun, passed, passed}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	for _, want := range []string{`number of rows: got "5", want "6"`, "it went wrong with [redacted] here", "it needs the step leak", "2 passed, 2 failed, 2 not run"} {
+	for _, want := range []string{
+		`number of rows: got "5", want "6"`,
+		"it went wrong with [redacted] here",
+		"it needs the step leak",
+		"2 passed, 2 failed, 2 not run",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the report lacks %q:\n%s", want, text)
 		}
@@ -92,8 +100,13 @@ func TestSmoke_AFailedStepHidesOnlyThoseThatNeedIt(t *testing.T) {
 func TestSmoke_AnInterruptLeavesAReport(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	got, text := try(ctx, t, step{name: "hangs", run: func(a *attempt) { interrupt(); a.mssql("status") }}, step{name: "next"})
-	if !slices.Equal(got, []outcome{notRun, notRun}) || !strings.Contains(text, "interrupted") || !strings.Contains(text, "mssql check") {
+	got, text := try(ctx, t, step{
+		name: "hangs",
+		run:  func(a *attempt) { interrupt(); a.mssql("status") },
+	}, step{name: "next"})
+	if !slices.Equal(got, []outcome{notRun, notRun}) ||
+		!strings.Contains(text, "interrupted") ||
+		!strings.Contains(text, "mssql check") {
 		t.Errorf("%v\n%s", got, text)
 	}
 }

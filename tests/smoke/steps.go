@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// step is one row of the report. It writes its own table, and asks for the server that it needs, so that it does not depend on
-// what other steps have left.
+// step is one row of the report. It writes its own table, and asks for the server that it needs, so that it does not
+// depend on what other steps have left.
 type step struct {
 	name, title string
 	// needs are earlier steps whose failure this one would only repeat.
@@ -19,9 +19,24 @@ type step struct {
 func steps() []step {
 	on := strings.Fields
 	return []step{
-		{name: "cluster", title: "A cluster and the servers' image", needs: nil, run: func(a *attempt) { a.must(a.Open(a.ctx)) }},
-		{name: "store", title: "An S3 server", needs: on("cluster"), run: func(a *attempt) { a.must(a.StartStore(a.ctx)) }},
-		{name: "operator", title: "The operator", needs: on("cluster"), run: func(a *attempt) { a.must(a.InstallOperator(a.ctx, a.log)) }},
+		{
+			name:  "cluster",
+			title: "A cluster and the servers' image",
+			needs: nil,
+			run:   func(a *attempt) { a.must(a.Open(a.ctx)) },
+		},
+		{
+			name:  "store",
+			title: "An S3 server",
+			needs: on("cluster"),
+			run:   func(a *attempt) { a.must(a.StartStore(a.ctx)) },
+		},
+		{
+			name:  "operator",
+			title: "The operator",
+			needs: on("cluster"),
+			run:   func(a *attempt) { a.must(a.InstallOperator(a.ctx, a.log)) },
+		},
 		{name: "instance", title: "An instance keeps its rows through a restart", needs: on("operator"), run: instance},
 		{name: "group", title: "A group of three replicas takes a write", needs: on("operator"), run: firstWrite},
 		{name: "load", title: "Many writers at once", needs: on("group"), run: load},
@@ -33,12 +48,22 @@ func steps() []step {
 		{name: "passwords", title: "Passwords are rotated", needs: on("group"), run: rotatePasswords},
 		{name: "certificates", title: "Certificates are rotated", needs: on("group"), run: rotateCertificates},
 		{name: "backup", title: "Full and log backups reach the store", needs: on("group store"), run: backUp},
-		{name: "restore", title: "Moments before and after a failover are restored", needs: on("backup"), run: restoreAcrossFailover},
+		{
+			name:  "restore",
+			title: "Moments before and after a failover are restored",
+			needs: on("backup"),
+			run:   restoreAcrossFailover,
+		},
 		{name: "replace", title: "A database is replaced with its earlier state", needs: on("backup"), run: replace},
 		{name: "restore-test", title: "A restore test checks the backups", needs: on("backup"), run: restoreTest},
 		{name: "cutover", title: "A standby takes over without loss", needs: on("backup"), run: cutover},
 		{name: "recovery", title: "A deleted group is recovered from the store", needs: on("backup"), run: recovery},
-		{name: "encryption", title: "Encrypted data is restored after a rotation", needs: on("backup"), run: encryption},
+		{
+			name:  "encryption",
+			title: "Encrypted data is restored after a rotation",
+			needs: on("backup"),
+			run:   encryption,
+		},
 	}
 }
 
@@ -57,7 +82,8 @@ func choose(all []step, list string) ([]step, error) {
 	}
 	for _, name := range wanted {
 		if !slices.Contains(names, name) {
-			return nil, exit.Errorf(exit.Usage, "the steps are "+strings.Join(names, ","), "STEPS names %q, which is no step", name)
+			return nil, exit.Errorf(exit.Usage, "the steps are "+strings.Join(names, ","),
+				"STEPS names %q, which is no step", name)
 		}
 	}
 	return slices.DeleteFunc(all, func(s step) bool { return !slices.Contains(wanted, s.name) }), nil

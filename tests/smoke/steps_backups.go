@@ -18,12 +18,15 @@ import (
 func (a *attempt) backedUpGroup() string {
 	g := a.group()
 	if !a.resource(g).Spec.Backup.Managed() {
-		a.change(append([]string{"backup", "configure", g, "--backup-store", sandbox.StoreURL, "--backup-log-interval", "30s"}, a.StoreFlags("--backup")...)...)
+		a.change(append([]string{
+			"backup", "configure", g, "--backup-store", sandbox.StoreURL, "--backup-log-interval", "30s",
+		}, a.StoreFlags("--backup")...)...)
 	}
 	a.eventually(func(context.Context) error {
 		conditions := a.resource(g).Status.Conditions
 		if !meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionBackupsHealthy) {
-			return fmt.Errorf("the backups are not healthy: %v", meta.FindStatusCondition(conditions, v1alpha1.ConditionBackupsHealthy))
+			return fmt.Errorf("the backups are not healthy: %v",
+				meta.FindStatusCondition(conditions, v1alpha1.ConditionBackupsHealthy))
 		}
 		return nil
 	})
@@ -50,7 +53,8 @@ func (a *attempt) restoreFlags(group string) []string {
 	cmd := a.Plugin(a.ctx, a.log, "backup", "key", group)
 	cmd.Stdout = key
 	a.must(errors.Join(cmd.Run(), key.Close()))
-	return append(a.StoreFlags("--restore"), "--restore-from", sandbox.StoreURL, "--restore-server", group, "--recovery-key-file", key.Name())
+	return append(a.StoreFlags("--restore"), "--restore-from", sandbox.StoreURL, "--restore-server", group,
+		"--recovery-key-file", key.Name())
 }
 
 func backUp(a *attempt) {
@@ -70,7 +74,10 @@ func restoreAcrossFailover(a *attempt) {
 	after := a.moment(g)
 	a.insert(g, 4)
 	a.waitRestorable(g)
-	for _, want := range []struct{ name, at, rows string }{{name: "after_failover", at: after, rows: "1 2 3"}, {name: "before_failover", at: before, rows: "1"}} {
+	for _, want := range []struct{ name, at, rows string }{
+		{name: "after_failover", at: after, rows: "1 2 3"},
+		{name: "before_failover", at: before, rows: "1"},
+	} {
 		a.change("restore", g, "--database", orders, "--at", want.at, "--new-name", want.name)
 		a.hasRows(g, want.name, want.rows)
 	}

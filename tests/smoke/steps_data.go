@@ -29,7 +29,8 @@ func firstWrite(a *attempt) {
 	a.hasRows(g, orders, "1")
 }
 
-// load commits each row on its own, with a round trip through the API server: its time compares runs, and is no benchmark.
+// load commits each row on its own, with a round trip through the API server: its time compares runs, and
+// is no benchmark.
 func load(a *attempt) {
 	g := a.group()
 	a.sql(g, orders, "CREATE TABLE "+a.table()+" (writer int NOT NULL, note nvarchar(100) NOT NULL)")
@@ -37,18 +38,24 @@ func load(a *attempt) {
 	failures := make([]error, a.writers)
 	for i := range failures {
 		writers.Go(func() {
-			_, failures[i] = a.query(a.ctx, g, orders, fmt.Sprintf("INSERT INTO %s (writer, note) VALUES (%d, REPLICATE(N'x', 100))\nGO %d", a.table(), i, a.commits))
+			_, failures[i] = a.query(a.ctx, g, orders, fmt.Sprintf(
+				"INSERT INTO %s (writer, note) VALUES (%d, REPLICATE(N'x', 100))\nGO %d", a.table(), i, a.commits,
+			))
 		})
 	}
 	writers.Wait()
 	a.must(cmp.Or(failures...))
-	a.expect("number of rows", a.sql(g, orders, "SELECT COUNT(*) AS n FROM "+a.table()), strconv.Itoa(a.writers*a.commits))
+	a.expect(
+		"number of rows", a.sql(g, orders, "SELECT COUNT(*) AS n FROM "+a.table()), strconv.Itoa(a.writers*a.commits),
+	)
 }
 
 func initScript(a *attempt) {
 	g := a.group()
 	script := filepath.Join(a.scratch, "schema.sql")
-	a.must(os.WriteFile(script, []byte(a.createTable()+"\nGO\nINSERT INTO "+a.table()+" (id) VALUES (1), (2)\n"), 0o600))
+	a.must(os.WriteFile(
+		script, []byte(a.createTable()+"\nGO\nINSERT INTO "+a.table()+" (id) VALUES (1), (2)\n"), 0o600,
+	))
 	a.change("database", "add", g, "scripted", "--init", script)
 	a.replicated(g, "scripted", "1 2")
 }

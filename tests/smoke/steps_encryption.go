@@ -17,7 +17,8 @@ func (a *attempt) patch(group, text string) {
 	a.must(a.Client.Patch(a.ctx, a.resource(group), client.RawPatch(types.MergePatchType, []byte(text))))
 }
 
-// encrypted waits until everything is encrypted with another certificate than the previous one, and returns its thumbprint.
+// encrypted waits until everything is encrypted with another certificate than the previous one, and
+// returns its thumbprint.
 func (a *attempt) encrypted(group, previous string) (thumbprint string) {
 	a.eventually(func(context.Context) error {
 		s := a.resource(group).Status
@@ -28,15 +29,19 @@ func (a *attempt) encrypted(group, previous string) (thumbprint string) {
 		thumbprint = s.Encryption.Certificate
 		return nil
 	})
-	a.expect("state and certificate of TDE", a.sql(group, "master", "SELECT CONCAT(encryption_state, N':', CONVERT(varchar(40), encryptor_thumbprint, 2)) AS state "+
-		"FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID(N'"+orders+"')"), "3:"+thumbprint)
+	a.expect("state and certificate of TDE",
+		a.sql(group, "master",
+			"SELECT CONCAT(encryption_state, N':', CONVERT(varchar(40), encryptor_thumbprint, 2)) AS state "+
+				"FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID(N'"+orders+"')"), "3:"+thumbprint)
 	return thumbprint
 }
 
 func encryption(a *attempt) {
 	const restored = "decrypted"
 	g := a.backedUpGroup()
-	if edition := a.sql(g, "master", "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition"); strings.Contains(edition, "Express") || strings.Contains(edition, "Web") {
+	if edition := a.sql(g, "master",
+		"SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition"); strings.Contains(edition, "Express") ||
+		strings.Contains(edition, "Web") {
 		a.end(skipped, edition+" has neither TDE nor encrypted backups")
 	}
 	a.begin(g)
@@ -50,8 +55,9 @@ func encryption(a *attempt) {
 	a.insert(g, 3)
 	a.replicated(g, orders, "1 2 3")
 	a.waitRestorable(g)
-	a.expect("certificate of the newest backup", a.sql(g, "master", "SELECT TOP (1) CONVERT(varchar(40), encryptor_thumbprint, 2) AS certificate "+
-		"FROM msdb.dbo.backupset WHERE database_name = N'"+orders+"' ORDER BY backup_set_id DESC"), second)
+	a.expect("certificate of the newest backup",
+		a.sql(g, "master", "SELECT TOP (1) CONVERT(varchar(40), encryptor_thumbprint, 2) AS certificate "+
+			"FROM msdb.dbo.backupset WHERE database_name = N'"+orders+"' ORDER BY backup_set_id DESC"), second)
 	a.create(append([]string{"instance", restored}, flags...)...)
 	a.hasRows(restored, orders, "1 2 3")
 }

@@ -20,7 +20,8 @@ func (a *attempt) moveThePrimary(group string) {
 	}
 }
 
-// login is the name of the step's own login. It is cut short, because the report removes what follows the word password.
+// login is the name of the step's own login. It is cut short, because the report removes what follows the
+// word password.
 func (a *attempt) login() string { return fmt.Sprintf("app-%.3s", a.name) }
 
 // addLogin declares the step's login, and returns its password.
@@ -40,7 +41,8 @@ func (a *attempt) passwordIn(name string) string {
 
 // readAsLogin reads the step's table with the step's login.
 func (a *attempt) readAsLogin(server, password string) error {
-	_, err := a.call(a.ctx, []string{"MSSQL_PASSWORD=" + password}, "sql", server, "--login", a.login(), "-d", orders, "--timeout", "2m", "-Q", a.selectRows())
+	_, err := a.call(a.ctx, []string{"MSSQL_PASSWORD=" + password}, "sql", server, "--login", a.login(), "-d", orders,
+		"--timeout", "2m", "-Q", a.selectRows())
 	return err
 }
 
@@ -86,10 +88,14 @@ func crash(a *attempt) {
 func scale(a *attempt) {
 	g := a.group()
 	a.begin(g)
-	for i, want := range []struct{ replicas, rows string }{{replicas: "4", rows: "1 2"}, {replicas: "3", rows: "1 2 3"}} {
+	for i, want := range []struct{ replicas, rows string }{
+		{replicas: "4", rows: "1 2"},
+		{replicas: "3", rows: "1 2 3"},
+	} {
 		a.change("scale", g, "--replicas", want.replicas)
 		a.healthy(g)
-		a.expect("replicas that SQL Server knows", a.sql(g, "master", "SELECT COUNT(*) AS n FROM sys.availability_replicas"), want.replicas)
+		a.expect("replicas that SQL Server knows",
+			a.sql(g, "master", "SELECT COUNT(*) AS n FROM sys.availability_replicas"), want.replicas)
 		a.insert(g, 2+i)
 		a.replicated(g, orders, want.rows)
 	}
@@ -113,7 +119,8 @@ func rotatePasswords(a *attempt) {
 }
 
 func rotateCertificates(a *attempt) {
-	const inUse = "SELECT c.name FROM sys.database_mirroring_endpoints AS e JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id"
+	const inUse = "SELECT c.name FROM sys.database_mirroring_endpoints AS e JOIN sys.certificates AS c ON " +
+		"c.certificate_id = e.certificate_id"
 	g := a.group()
 	before := map[string]string{}
 	a.begin(g)

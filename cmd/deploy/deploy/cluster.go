@@ -42,14 +42,18 @@ func connect(args []string) (cluster, error) {
 		flags.Lookup(r[0]).NoOptDefVal = "given"
 	}
 	if err := flags.Parse(args); err != nil {
-		return cluster{}, exit.Errorf(exit.Usage, "ARGS takes the flags of kubectl mssql install", "cannot read ARGS: %w", err)
+		return cluster{}, exit.Errorf(exit.Usage, "ARGS takes the flags of kubectl mssql install",
+			"cannot read ARGS: %w", err)
 	}
 	for _, r := range refused {
 		if flags.Changed(r[0]) {
 			return cluster{}, exit.Errorf(exit.Usage, r[1], "ARGS cannot contain --%s", r[0])
 		}
 	}
-	c := cluster{operatorNamespace: cmp.Or(*config.Namespace, manifests.DefaultNamespace), chosen: *config.Namespace != ""}
+	c := cluster{
+		operatorNamespace: cmp.Or(*config.Namespace, manifests.DefaultNamespace),
+		chosen:            *config.Namespace != "",
+	}
 	*config.Namespace = ""
 	f := factory.New(config, "kubectl mssql")
 	var err error

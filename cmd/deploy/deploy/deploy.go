@@ -1,5 +1,5 @@
-// Package deploy is make deploy: it builds the operator's image from a checkout, brings it to where the nodes of a cluster
-// can get it, and lets the plugin install or upgrade the operator. It is not part of the product's binary.
+// Package deploy is make deploy: it builds the operator's image from a checkout, brings it to where the nodes of a
+// cluster can get it, and lets the plugin install or upgrade the operator. It is not part of the product's binary.
 package deploy
 
 import (
@@ -61,8 +61,8 @@ func (b builder) compile(ctx context.Context, architecture string) (string, erro
 	return b.Compile(ctx, architecture)
 }
 
-// Run deploys. It asks the cluster and the registry before it compiles or stores anything, so that a mistake is reported within
-// seconds and leaves nothing behind.
+// Run deploys. It asks the cluster and the registry before it compiles or stores anything, so that a mistake is
+// reported within seconds and leaves nothing behind.
 func Run(ctx context.Context, o Options) error {
 	report := ui.NewProgress(o.Streams, clock.RealClock{}, false)
 	defer report.Stop()
@@ -70,7 +70,8 @@ func Run(ctx context.Context, o Options) error {
 	o.PullSecret = strings.TrimSpace(o.PullSecret)
 	err := o.run(ctx, report)
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
-		return exit.Errorf(exit.Interrupted, "run the same command again to continue", "interrupted before the operator was changed")
+		return exit.Errorf(exit.Interrupted, "run the same command again to continue",
+			"interrupted before the operator was changed")
 	}
 	return err
 }
@@ -112,17 +113,22 @@ func (o *Options) run(ctx context.Context, report *ui.Progress) error {
 	return o.runPlugin(context.WithoutCancel(ctx), slices.Insert(args, 1, own...), o.Streams.Out, o.Streams.ErrOut)
 }
 
-// command is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options of the last
-// installation.
+// command is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options of
+// the last installation.
 func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 	operators, err := installation.Find(ctx, c.client)
 	if err != nil {
-		return nil, exit.With(exit.Of(err), "check that kubectl get nodes works; to use another context, add ARGS=--context=NAME", err)
+		return nil, exit.With(exit.Of(err),
+			"check that kubectl get nodes works; to use another context, add ARGS=--context=NAME", err)
 	}
-	i := slices.IndexFunc(operators, func(i installation.Installation) bool { return i.Namespace == c.operatorNamespace })
+	i := slices.IndexFunc(operators, func(i installation.Installation) bool {
+		return i.Namespace == c.operatorNamespace
+	})
 	switch {
 	case i < 0 && len(operators) > 0 && !c.chosen:
-		return nil, exit.Errorf(exit.Usage, fmt.Sprintf("to upgrade it, add ARGS='-n %s'; to install a second one, name its namespace in the same way", operators[0].Namespace),
+		return nil, exit.Errorf(exit.Usage,
+			fmt.Sprintf("to upgrade it, add ARGS='-n %s'; to install a second one, name its namespace in the same way",
+				operators[0].Namespace),
 			"the operator of this cluster is in namespace %s, not in %s", operators[0].Namespace, c.operatorNamespace)
 	case i < 0:
 		return append([]string{"install"}, o.Args...), nil
@@ -132,7 +138,8 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
-// rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and operators that are in the way.
+// rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and
+// operators that are in the way.
 func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var said bytes.Buffer
@@ -149,7 +156,8 @@ func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progre
 func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progress) (destination, *pullSecret, error) {
 	if o.Registry == "" {
 		if o.PullSecret != "" {
-			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team", "PULL_SECRET needs a REGISTRY")
+			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team",
+				"PULL_SECRET needs a REGISTRY")
 		}
 		local, err := findLocal(ctx, c)
 		return local, nil, err
@@ -188,7 +196,9 @@ func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.W
 func GoBuild(dir, ldflags string) func(context.Context, string) (string, error) {
 	return func(ctx context.Context, architecture string) (string, error) {
 		binary := filepath.Join(dir, "linux-"+architecture, "kubectl-mssql")
-		cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", ldflags, "-o", binary, "./cmd/kubectl-mssql")
+		cmd := exec.CommandContext(
+			ctx, "go", "build", "-trimpath", "-ldflags", ldflags, "-o", binary, "./cmd/kubectl-mssql",
+		)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+architecture)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return "", fmt.Errorf("compile for linux/%s: %w\n%s", architecture, err, strings.TrimSpace(string(out)))

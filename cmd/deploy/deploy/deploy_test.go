@@ -32,8 +32,8 @@ import (
 
 const password = "s3cret:with-colon"
 
-// bench is a cluster, a registry that wants a password, and a plugin that prints its arguments. Its tests are not parallel: they
-// execute scripts that they have just written, which fails while another goroutine forks.
+// bench is a cluster, a registry that wants a password, and a plugin that prints its arguments. Its tests are not
+// parallel: they execute scripts that they have just written, which fails while another goroutine forks.
 type bench struct {
 	Options
 	api      *clitest.API
@@ -46,7 +46,9 @@ type bench struct {
 
 func write(t *testing.T, path, content string) string {
 	t.Helper()
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o700)); err != nil {
+	if err := errors.Join(
+		os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o700),
+	); err != nil {
 		t.Fatal(err)
 	}
 	return path
@@ -63,7 +65,9 @@ func newBench(t *testing.T) *bench {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, got, _ := r.BasicAuth(); got != password {
 			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)
-			http.Error(w, `{"errors":[{"code":"UNAUTHORIZED","message":"authentication required"}]}`, http.StatusUnauthorized)
+			http.Error(
+				w, `{"errors":[{"code":"UNAUTHORIZED","message":"authentication required"}]}`, http.StatusUnauthorized,
+			)
 			return
 		}
 		if r.Method == http.MethodPut {
@@ -74,9 +78,13 @@ func newBench(t *testing.T) *bench {
 	t.Cleanup(s.Close)
 	b.host = strings.TrimPrefix(s.URL, "http://")
 	b.Options = Options{
-		Registry: b.host + "/team/", Architectures: []string{"amd64", "arm64"}, Version: "0.3.0",
-		Args:   []string{"--replicas", "1", "--kubeconfig", b.api.Kubeconfig(t, b.dir, "sales")},
-		Plugin: write(t, filepath.Join(b.dir, "plugin"), "#!/bin/sh\ncase $* in *--typo*) echo unknown flag >&2; exit 2;; upgrade*--dry-run*) exit 1;; esac; echo \"$@\"\n"),
+		Registry:      b.host + "/team/",
+		Architectures: []string{"amd64", "arm64"},
+		Version:       "0.3.0",
+		Args:          []string{"--replicas", "1", "--kubeconfig", b.api.Kubeconfig(t, b.dir, "sales")},
+		Plugin: write(t, filepath.Join(b.dir, "plugin"),
+			"#!/bin/sh\ncase $* in *--typo*) echo unknown flag >&2; exit 2;; upgrade*--dry-run*) exit 1;; "+
+				"esac; echo \"$@\"\n"),
 		Logins: LoginFiles{write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", password))},
 		Compile: func(_ context.Context, architecture string) (string, error) {
 			b.compiled++
@@ -127,9 +135,13 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	b := newBench(t)
 	b.PullSecret = "registry "
 	b.Args = append(b.Args, "--preflight=false")
-	b.api.Add(t, &corev1.Namespace{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: metav1.ObjectMeta{Name: "sales"}})
+	b.api.Add(t, &corev1.Namespace{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
+		ObjectMeta: metav1.ObjectMeta{Name: "sales"},
+	})
 	plugin, said, err := b.run(t)
-	m := regexp.MustCompile(`^install --image (\S+/team/kubectl-mssql:0\.3\.0_[0-9a-f]{12}@sha256:[0-9a-f]{64}) --image-pull-secret registry --replicas 1 `).FindStringSubmatch(plugin)
+	m := regexp.MustCompile(`^install --image (\S+/team/kubectl-mssql:0\.3\.0_[0-9a-f]{12}@sha256:[0-9a-f]{64}) --image-pull-secret registry --replicas 1 `).
+		FindStringSubmatch(plugin)
 	if err != nil || m == nil {
 		t.Fatalf("%v\n%s\n%s", err, plugin, said)
 	}
@@ -138,7 +150,8 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if list, _ := index.IndexManifest(); len(list.Manifests) != 2 || list.Manifests[1].Platform.String() != "linux/arm64" {
+	if list, _ := index.IndexManifest(); len(list.Manifests) != 2 ||
+		list.Manifests[1].Platform.String() != "linux/arm64" {
 		t.Errorf("the registry has %+v", list)
 	}
 	for _, namespace := range []string{manifests.DefaultNamespace, "sales"} {
@@ -147,7 +160,8 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 			t.Fatalf("no Secret in %s", namespace)
 		}
 		data, _, _ := unstructured.NestedString(secret.Object, "data", corev1.DockerConfigJsonKey)
-		if text, _ := base64.StdEncoding.DecodeString(data); !strings.Contains(string(text), `"`+b.host+`":{"username":"ci","password":"`+password) {
+		if text, _ := base64.StdEncoding.DecodeString(data); !strings.Contains(string(text),
+			`"`+b.host+`":{"username":"ci","password":"`+password) {
 			t.Errorf("the Secret in %s holds %s", namespace, text)
 		}
 	}
@@ -156,8 +170,13 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	b.api.Forget()
 	uploads := b.uploads.Load()
 	plugin, said, err = b.run(t)
-	if err != nil || !strings.HasPrefix(plugin, "upgrade --image "+m[1]) || strings.Contains(plugin, "--preflight") || b.uploads.Load() != uploads || len(b.api.Writes()) > 0 {
-		t.Errorf("the second run: %v, %d uploads, wrote %v\n%s\n%s", err, b.uploads.Load()-uploads, b.api.Writes(), plugin, said)
+	if err != nil ||
+		!strings.HasPrefix(plugin, "upgrade --image "+m[1]) ||
+		strings.Contains(plugin, "--preflight") ||
+		b.uploads.Load() != uploads ||
+		len(b.api.Writes()) > 0 {
+		t.Errorf("the second run: %v, %d uploads, wrote %v\n%s\n%s",
+			err, b.uploads.Load()-uploads, b.api.Writes(), plugin, said)
 	}
 
 	b.code = "two"
@@ -166,7 +185,8 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	}
 	tag, _, _ := strings.Cut(m[1], "@")
 	ref, _ = name.ParseReference(tag)
-	if first, err := remote.Head(ref, remote.WithAuth(&authn.Basic{Username: "ci", Password: password})); err != nil || !strings.HasSuffix(m[1], first.Digest.String()) {
+	if first, err := remote.Head(ref, remote.WithAuth(&authn.Basic{Username: "ci", Password: password})); err != nil ||
+		!strings.HasSuffix(m[1], first.Digest.String()) {
 		t.Errorf("the first build has lost its tag: %v, %v", first, err)
 	}
 }
@@ -174,8 +194,13 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 func TestRun_CopiesNoLoginWhereAPersonHasMadeTheSecret(t *testing.T) {
 	b := newBench(t)
 	b.PullSecret = "registry"
-	b.api.Add(t, &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "registry"}})
-	if plugin, said, err := b.run(t); err != nil || !strings.Contains(plugin, "--image-pull-secret registry") || len(b.api.Writes()) > 0 {
+	b.api.Add(t, &corev1.Secret{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "registry"},
+	})
+	if plugin, said, err := b.run(t); err != nil ||
+		!strings.Contains(plugin, "--image-pull-secret registry") ||
+		len(b.api.Writes()) > 0 {
 		t.Errorf("%v, wrote %v\n%s\n%s", err, b.api.Writes(), plugin, said)
 	}
 }
@@ -187,32 +212,73 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 		spoil func(*bench)
 		want  string
 	}{
-		"no login": {spoil: func(b *bench) { b.Logins = LoginFiles{} }, want: `without a login: the registry answers 401 Unauthorized, authentication required\nhint: log in first: docker login 127`},
-		"a wrong password": {spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", "s3cret-old")) },
-			want: `with the login in .*config.json: the registry answers 401 .*\nhint: .*podman login 127`},
-		"a damaged file of logins": {spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) }, want: `config.json is not JSON`},
-		"a wrong registry":         {spoil: func(b *bench) { b.Registry = strings.TrimPrefix(gone.URL, "http://") }, want: `cannot reach the registry .*connection refused\nhint: check REGISTRY`},
-		"a URL":                    {spoil: func(b *bench) { b.Registry = "https://" + b.host }, want: `is a URL`},
-		"a login in the name":      {spoil: func(b *bench) { b.Registry = "https://ci:s3cret@" + b.host }, want: `cannot contain a login`},
-		"an account alone":         {spoil: func(b *bench) { b.Registry = "team" }, want: `docker.io/ACCOUNT`},
-		"capitals":                 {spoil: func(b *bench) { b.Registry = b.host + "/Team" }, want: `lower case`},
-		"a tag":                    {spoil: func(b *bench) { b.Registry = b.host + "/team:1" }, want: `a tag`},
-		"another architecture":     {spoil: func(b *bench) { b.Architectures = []string{"x86_64"} }, want: `ARCHS=amd64`},
+		"no login": {
+			spoil: func(b *bench) { b.Logins = LoginFiles{} },
+			want:  `without a login: the registry answers 401 Unauthorized, authentication required\nhint: log in first: docker login 127`,
+		},
+		"a wrong password": {
+			spoil: func(b *bench) {
+				write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", "s3cret-old"))
+			},
+			want: `with the login in .*config.json: the registry answers 401 .*\nhint: .*podman login 127`,
+		},
+		"a damaged file of logins": {
+			spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) },
+			want:  `config.json is not JSON`,
+		},
+		"a wrong registry": {
+			spoil: func(b *bench) { b.Registry = strings.TrimPrefix(gone.URL, "http://") },
+			want:  `cannot reach the registry .*connection refused\nhint: check REGISTRY`,
+		},
+		"a URL": {spoil: func(b *bench) { b.Registry = "https://" + b.host }, want: `is a URL`},
+		"a login in the name": {
+			spoil: func(b *bench) { b.Registry = "https://ci:s3cret@" + b.host },
+			want:  `cannot contain a login`,
+		},
+		"an account alone": {spoil: func(b *bench) { b.Registry = "team" }, want: `docker.io/ACCOUNT`},
+		"capitals":         {spoil: func(b *bench) { b.Registry = b.host + "/Team" }, want: `lower case`},
+		"a tag":            {spoil: func(b *bench) { b.Registry = b.host + "/team:1" }, want: `a tag`},
+		"another architecture": {
+			spoil: func(b *bench) { b.Architectures = []string{"x86_64"} },
+			want:  `ARCHS=amd64`,
+		},
 		"a password as the Secret": {spoil: func(b *bench) { b.PullSecret = password }, want: `not a password`},
-		"a dry run":                {spoil: func(b *bench) { b.Args = append(b.Args, "--dry-run=server") }, want: `would still push`},
-		"a mistyped flag": {spoil: func(b *bench) {
-			b.PullSecret = "registry"
-			b.Args = append(b.Args, "--typo")
-		}, want: `unknown flag`},
-		"two slashes":           {spoil: func(b *bench) { b.Registry = b.host + "//team" }, want: `is not the name of a registry`},
-		"an operator elsewhere": {spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") }, want: `ARGS='-n dba'`},
-		"no registry":           {spoil: func(b *bench) { b.Registry = "" }, want: `need a registry .*\nhint: make deploy REGISTRY=`},
-		"a newer operator":      {spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") }, want: `cannot downgrade the operator from version 0.4.0 to 0.3.0`},
+		"a dry run": {
+			spoil: func(b *bench) { b.Args = append(b.Args, "--dry-run=server") },
+			want:  `would still push`,
+		},
+		"a mistyped flag": {
+			spoil: func(b *bench) {
+				b.PullSecret = "registry"
+				b.Args = append(b.Args, "--typo")
+			},
+			want: `unknown flag`,
+		},
+		"two slashes": {
+			spoil: func(b *bench) { b.Registry = b.host + "//team" },
+			want:  `is not the name of a registry`,
+		},
+		"an operator elsewhere": {
+			spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") },
+			want:  `ARGS='-n dba'`,
+		},
+		"no registry": {
+			spoil: func(b *bench) { b.Registry = "" },
+			want:  `need a registry .*\nhint: make deploy REGISTRY=`,
+		},
+		"a newer operator": {
+			spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") },
+			want:  `cannot downgrade the operator from version 0.4.0 to 0.3.0`,
+		},
 	} {
 		b := newBench(t)
 		c.spoil(b)
 		plugin, said, err := b.run(t)
-		if err == nil || !regexp.MustCompile(c.want).MatchString(said) || plugin != "" || b.compiled > 0 || len(b.api.Writes()) > 0 {
+		if err == nil ||
+			!regexp.MustCompile(c.want).MatchString(said) ||
+			plugin != "" ||
+			b.compiled > 0 ||
+			len(b.api.Writes()) > 0 {
 			t.Errorf("%s: %v, %d compiled, plugin %q, want %s in\n%s", what, err, b.compiled, plugin, c.want, said)
 		}
 	}
@@ -221,7 +287,9 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 func TestRun_CreatesNoNamespaceForAMistypedContext(t *testing.T) {
 	b := newBench(t)
 	b.PullSecret = "registry"
-	if _, said, err := b.run(t); err != nil || b.api.Get("namespaces", "", "sales") != nil || b.api.Get("secrets", "sales", "registry") != nil {
+	if _, said, err := b.run(t); err != nil ||
+		b.api.Get("namespaces", "", "sales") != nil ||
+		b.api.Get("secrets", "sales", "registry") != nil {
 		t.Errorf("%v, wrote %v\n%s", err, b.api.Writes(), said)
 	}
 }
@@ -239,14 +307,29 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		node corev1.Node
 		want string
 	}{
-		"kind":     {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: corev1.NodeSpec{ProviderID: "kind://podman/dev/dev-worker"}}, want: "load image-archive --name dev"},
-		"minikube": {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"minikube.k8s.io/name": "dev"}}}, want: "image load --profile dev"},
-		"k3d":      {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "k3d-dev-server-0"}}, want: "image import --cluster dev"},
+		"kind": {
+			node: corev1.Node{
+				ObjectMeta: metav1.ObjectMeta{Name: "n"},
+				Spec:       corev1.NodeSpec{ProviderID: "kind://podman/dev/dev-worker"},
+			},
+			want: "load image-archive --name dev",
+		},
+		"minikube": {
+			node: corev1.Node{
+				ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"minikube.k8s.io/name": "dev"}},
+			},
+			want: "image load --profile dev",
+		},
+		"k3d": {
+			node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "k3d-dev-server-0"}},
+			want: "image import --cluster dev",
+		},
 	} {
 		b := newBench(t)
 		b.Registry = ""
 		b.Args = []string{"--kubeconfig", write(t, filepath.Join(b.dir, "local"), fmt.Sprintf(
-			"{current-context: renamed, contexts: [{name: renamed, context: {cluster: k3d-dev}}], clusters: [{name: k3d-dev, cluster: {server: %q}}]}", b.api.URL()))}
+			"{current-context: renamed, contexts: [{name: renamed, context: {cluster: k3d-dev}}], clusters: [{name: "+
+				"k3d-dev, cluster: {server: %q}}]}", b.api.URL()))}
 		c.node.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}
 		c.node.Status.NodeInfo.Architecture = "arm64"
 		b.api.Add(t, &c.node)
@@ -254,12 +337,18 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		if _, said, err := b.run(t); err == nil || !strings.Contains(said, "install "+tool) {
 			t.Errorf("without %s: %v\n%s", tool, err, said)
 		}
-		write(t, filepath.Join(b.dir, tool), "#!/bin/sh\ntest -s \"$5\" && echo \"$@\" >\"$0.called\"; echo \"engine=$KIND_EXPERIMENTAL_PROVIDER\"\n")
+		write(t, filepath.Join(b.dir, tool),
+			"#!/bin/sh\ntest -s \"$5\" && echo \"$@\" >\"$0.called\"; echo \"engine=$KIND_EXPERIMENTAL_PROVIDER\"\n")
 		plugin, said, err := b.run(t)
 		called, _ := os.ReadFile(filepath.Join(b.dir, tool+".called"))
-		if err != nil || string(called) != c.want+" "+filepath.Join(b.dir, "arm64", "image.tar")+"\n" || b.compiled != 1 ||
-			!strings.Contains(said, "engine=") || (tool == "kind" && !strings.Contains(said, "engine=podman")) ||
-			!regexp.MustCompile(`^install --image local.invalid/kubectl-mssql:0.3.0_[0-9a-f]{12} --image-pull-policy IfNotPresent `).MatchString(plugin) {
+		if err != nil ||
+			string(called) != c.want+" "+filepath.Join(b.dir, "arm64", "image.tar")+"\n" ||
+			b.compiled != 1 ||
+			!strings.Contains(said, "engine=") ||
+			(tool == "kind" && !strings.Contains(said, "engine=podman")) ||
+			!regexp.MustCompile(
+				`^install --image local.invalid/kubectl-mssql:0.3.0_[0-9a-f]{12} --image-pull-policy IfNotPresent `,
+			).MatchString(plugin) {
 			t.Errorf("%s %s: %v\n%s\n%s", tool, called, err, plugin, said)
 		}
 	}
@@ -272,17 +361,62 @@ func TestLogins_AreFoundWhereDockerAndPodmanStoreThem(t *testing.T) {
 		files            map[string]string
 		repository, user string
 	}{
-		"Docker":                         {files: map[string]string{docker: loginFile("https://r.example.com", "d", "x")}, repository: "r.example.com/team/x", user: "d"},
-		"Podman beside Docker":           {files: map[string]string{docker: other, podman: loginFile("r.example.com", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
-		"Podman beside a missing helper": {files: map[string]string{docker: `{"credsStore":"desktop"}`, podman: loginFile("r.example.com", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
-		"a byte order mark":              {files: map[string]string{docker: "\uFEFF" + loginFile("r.example.com", "d", "x")}, repository: "r.example.com/team/x", user: "d"},
-		"Podman on a Mac":                {files: map[string]string{".config/containers/auth.json": loginFile("r.example.com", "p", "x")}, repository: "r.example.com/x1", user: "p"},
-		"Podman for a path":              {files: map[string]string{podman: loginFile("r.example.com/team", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
-		"Docker Hub in Docker":           {files: map[string]string{docker: loginFile(authn.DefaultAuthKey, "d", "x")}, repository: "docker.io/team/x", user: "d"},
-		"Docker Hub in Podman":           {files: map[string]string{podman: loginFile("docker.io", "p", "x")}, repository: "docker.io/team/x", user: "p"},
-		"another registry's":             {files: map[string]string{docker: other}, repository: "r.example.com/team/x", user: ""},
-		"a credential helper": {files: map[string]string{docker: `{"credHelpers":{"r.example.com":"test"}}`,
-			"docker-credential-test": "#!/bin/sh\necho '{\"Username\":\"h\",\"Secret\":\"x\"}'\n"}, repository: "r.example.com/team/x", user: "h"},
+		"Docker": {
+			files:      map[string]string{docker: loginFile("https://r.example.com", "d", "x")},
+			repository: "r.example.com/team/x",
+			user:       "d",
+		},
+		"Podman beside Docker": {
+			files:      map[string]string{docker: other, podman: loginFile("r.example.com", "p", "x")},
+			repository: "r.example.com/team/x",
+			user:       "p",
+		},
+		"Podman beside a missing helper": {
+			files: map[string]string{
+				docker: `{"credsStore":"desktop"}`,
+				podman: loginFile("r.example.com", "p", "x"),
+			},
+			repository: "r.example.com/team/x",
+			user:       "p",
+		},
+		"a byte order mark": {
+			files:      map[string]string{docker: "\uFEFF" + loginFile("r.example.com", "d", "x")},
+			repository: "r.example.com/team/x",
+			user:       "d",
+		},
+		"Podman on a Mac": {
+			files:      map[string]string{".config/containers/auth.json": loginFile("r.example.com", "p", "x")},
+			repository: "r.example.com/x1",
+			user:       "p",
+		},
+		"Podman for a path": {
+			files:      map[string]string{podman: loginFile("r.example.com/team", "p", "x")},
+			repository: "r.example.com/team/x",
+			user:       "p",
+		},
+		"Docker Hub in Docker": {
+			files:      map[string]string{docker: loginFile(authn.DefaultAuthKey, "d", "x")},
+			repository: "docker.io/team/x",
+			user:       "d",
+		},
+		"Docker Hub in Podman": {
+			files:      map[string]string{podman: loginFile("docker.io", "p", "x")},
+			repository: "docker.io/team/x",
+			user:       "p",
+		},
+		"another registry's": {
+			files:      map[string]string{docker: other},
+			repository: "r.example.com/team/x",
+			user:       "",
+		},
+		"a credential helper": {
+			files: map[string]string{
+				docker:                   `{"credHelpers":{"r.example.com":"test"}}`,
+				"docker-credential-test": "#!/bin/sh\necho '{\"Username\":\"h\",\"Secret\":\"x\"}'\n",
+			},
+			repository: "r.example.com/team/x",
+			user:       "h",
+		},
 	} {
 		home := t.TempDir()
 		t.Setenv("PATH", home)
@@ -295,7 +429,9 @@ func TestLogins_AreFoundWhereDockerAndPodmanStoreThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if login, err := Logins(func(name string) string { return env[name] }, home).find(t.Context(), repository); err != nil || login.config.Username != c.user {
+		if login, err := Logins(func(name string) string { return env[name] }, home).find(
+			t.Context(), repository,
+		); err != nil || login.config.Username != c.user {
 			t.Errorf("%s: %+v, %v, want the user %q", what, login, err, c.user)
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// Images brings images to the nodes in the way of make deploy, and installs nothing. The demo and the smoke test use it.
+// Images brings images to the nodes in the way of make deploy, and installs nothing. The demo and the
+// smoke test use it.
 type Images struct {
 	builder builder
 	cluster cluster
@@ -34,8 +35,8 @@ func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, er
 	return i, nil
 }
 
-// Deliver returns the reference that pods use; its tag begins with label. All images share the operator's repository, because
-// some registries want each repository created first. dir can get an archive.
+// Deliver returns the reference that pods use; its tag begins with label. All images share the operator's repository,
+// because some registries want each repository created first. dir can get an archive.
 func (i *Images) Deliver(ctx context.Context, label string, image v1.Image, dir string) (string, error) {
 	if i.registry != nil {
 		return i.registry.push(ctx, i.builder, label, image)

@@ -42,15 +42,18 @@ func findLocal(ctx context.Context, c cluster) (*local, error) {
 		}
 		if _, err := exec.LookPath(l.tool); err != nil {
 			return nil, exit.Errorf(exit.Usage, "install "+l.tool+", or add REGISTRY=registry.example.com/team",
-				"context %s is a cluster of %[2]s, but the program %[2]s, which loads images into it, is not in PATH", c.context, l.tool)
+				"context %s is a cluster of %[2]s, but the program %[2]s, which loads images into it, is not in PATH",
+				c.context, l.tool)
 		}
 		return l, nil
 	}
 	return nil, exit.Errorf(exit.Usage, "make deploy REGISTRY=registry.example.com/team",
-		"the nodes of context %s need a registry to pull the image from: only kind, k3d and minikube work without one", c.context)
+		"the nodes of context %s need a registry to pull the image from: only kind, k3d and minikube work without one",
+		c.context)
 }
 
-// loaderOf tells the tool from the node where it can, because people rename contexts. cluster is the name in the kubeconfig.
+// loaderOf tells the tool from the node where it can, because people rename contexts. cluster is the name
+// in the kubeconfig.
 func loaderOf(node *corev1.Node, cluster string) *local {
 	l := &local{architecture: node.Status.NodeInfo.Architecture}
 	// The provider ID of kind is kind://ENGINE/CLUSTER/NODE.
@@ -62,7 +65,8 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	case isKind && len(parts) == 3:
 		l.tool = "kind"
 		l.args = []string{"load", "image-archive", "--name", parts[1]}
-		l.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]} // kind would ask Docker wherever that is installed too
+		// kind would ask Docker wherever that is installed too
+		l.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]}
 	case profile != "":
 		l.tool = "minikube"
 		l.args = []string{"image", "load", "--profile", profile}
@@ -95,7 +99,8 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 		return "", err
 	}
 	tag := manifests.LoadedRepository + ":" + manifests.BuildTag(label, digest.Hex)
-	// The archive lies beside the binary, because a tool that was installed as a snap cannot read the temporary directory.
+	// The archive lies beside the binary, because a tool that was installed as a snap cannot read the
+	// temporary directory.
 	archive, err := os.Create(filepath.Join(dir, "image.tar"))
 	if err != nil {
 		return "", err
@@ -113,7 +118,8 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 	cmd.Stdout = b.Streams.ErrOut
 	cmd.Stderr = b.Streams.ErrOut
 	if err := cmd.Run(); err != nil {
-		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(), "%s cannot load the image: %w", l.tool, err)
+		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(),
+			"%s cannot load the image: %w", l.tool, err)
 	}
 	return tag, nil
 }

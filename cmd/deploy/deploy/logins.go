@@ -21,8 +21,8 @@ import (
 // LoginFiles are files of Docker and Podman. The first that has a login for a repository counts.
 type LoginFiles []string
 
-// Logins returns the logins that docker login and podman login have stored, also in credential helpers. The library's own keychain
-// reads only the first file that exists, which hides Podman's logins on a machine that has Docker too.
+// Logins returns the logins that docker login and podman login have stored, also in credential helpers. The library's
+// own keychain reads only the first file that exists, which hides Podman's logins on a machine that has Docker too.
 func Logins(getenv func(string) string, home string) LoginFiles {
 	var files LoginFiles
 	if file := getenv("REGISTRY_AUTH_FILE"); file != "" {
@@ -34,7 +34,8 @@ func Logins(getenv func(string) string, home string) LoginFiles {
 	} else {
 		files = append(files, fmt.Sprintf("/run/containers/%d/auth.json", os.Getuid()))
 	}
-	return append(files, filepath.Join(cmp.Or(getenv("XDG_CONFIG_HOME"), filepath.Join(home, ".config")), "containers", "auth.json"))
+	return append(files,
+		filepath.Join(cmp.Or(getenv("XDG_CONFIG_HOME"), filepath.Join(home, ".config")), "containers", "auth.json"))
 }
 
 // helperTimeout bounds the wait for credential helpers, which may ask the user to unlock a keyring.
@@ -54,7 +55,8 @@ func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	return authn.FromConfig(l.config), nil
 }
 
-// find returns the first login for a repository. A file or a helper that fails is an error only when no other has a login.
+// find returns the first login for a repository. A file or a helper that fails is an error only when no
+// other has a login.
 func (files LoginFiles) find(ctx context.Context, repository name.Repository) (login, error) {
 	type result struct {
 		login
@@ -106,7 +108,12 @@ func loginIn(file string, repository name.Repository) (login, error) {
 				found = docker
 			}
 		}
-		c := authn.AuthConfig{Username: found.Username, Password: found.Password, IdentityToken: found.IdentityToken, RegistryToken: found.RegistryToken}
+		c := authn.AuthConfig{
+			Username:      found.Username,
+			Password:      found.Password,
+			IdentityToken: found.IdentityToken,
+			RegistryToken: found.RegistryToken,
+		}
 		if c != (authn.AuthConfig{}) {
 			return login{config: c, file: file}, nil
 		}

@@ -33,14 +33,17 @@ type dockerConfig struct {
 	Auths map[string]authn.AuthConfig `json:"auths"`
 }
 
-// planPullSecret looks for the Secret in the operator's namespace and in the user's, if that exists, whose pods pull the operator's image too.
+// planPullSecret looks for the Secret in the operator's namespace and in the user's, if that exists, whose pods pull
+// the operator's image too.
 // Where a person has made the operator's Secret, the user's own login, which may push, is not copied anywhere.
 func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*pullSecret, error) {
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
-		return nil, exit.Errorf(exit.Usage, "PULL_SECRET takes a name such as registry, not a password", "PULL_SECRET is not a valid name of a Secret")
+		return nil, exit.Errorf(exit.Usage, "PULL_SECRET takes a name such as registry, not a password",
+			"PULL_SECRET is not a valid name of a Secret")
 	}
 	namespaces := []string{c.operatorNamespace}
-	if c.userNamespace != c.operatorNamespace && c.client.Get(ctx, client.ObjectKey{Name: c.userNamespace}, &corev1.Namespace{}) == nil {
+	if c.userNamespace != c.operatorNamespace &&
+		c.client.Get(ctx, client.ObjectKey{Name: c.userNamespace}, &corev1.Namespace{}) == nil {
 		namespaces = append(namespaces, c.userNamespace)
 	}
 	login, plan := r.login.config, &pullSecret{host: r.host()}
@@ -49,8 +52,14 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 		err := c.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 		switch {
 		case apierrors.IsNotFound(err):
-			secret = &corev1.Secret{Type: corev1.SecretTypeDockerConfigJson,
-				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: map[string]string{annotationDeployed: "true"}}}
+			secret = &corev1.Secret{
+				Type: corev1.SecretTypeDockerConfigJson,
+				ObjectMeta: metav1.ObjectMeta{
+					Namespace:   namespace,
+					Name:        name,
+					Annotations: map[string]string{annotationDeployed: "true"},
+				},
+			}
 		case err != nil:
 			return nil, fmt.Errorf("read the Secret %s in namespace %s: %w", name, namespace, err)
 		case secret.Annotations[annotationDeployed] == "":
@@ -58,8 +67,11 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 		}
 		if login.Username == "" || login.Password == "" {
 			return nil, exit.Errorf(exit.Usage,
-				fmt.Sprintf("leave PULL_SECRET out if the nodes need no login, or create the Secret yourself: kubectl -n %s create secret docker-registry %s --docker-server=%s --docker-username=USER --docker-password=PASSWORD", namespace, name, r.host()),
-				"cannot create the Secret %s: you have no user name and password for %s, and nodes can use nothing else", name, r.host())
+				fmt.Sprintf("leave PULL_SECRET out if the nodes need no login, or create the Secret yourself: "+
+					"kubectl -n %s create secret docker-registry %s --docker-server=%s --docker-username=USER "+
+					"--docker-password=PASSWORD", namespace, name, r.host()),
+				"cannot create the Secret %s: you have no user name and password for %s, "+
+					"and nodes can use nothing else", name, r.host())
 		}
 		// The logins of earlier registries stay, because running pods still name images there.
 		var config dockerConfig
@@ -87,7 +99,9 @@ func (p *pullSecret) store(ctx context.Context, c client.Client, report *ui.Prog
 		var err error
 		if secret.ResourceVersion != "" {
 			err = c.Update(ctx, secret, owner)
-		} else if err = client.IgnoreAlreadyExists(c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: secret.Namespace}}, owner)); err == nil {
+		} else if err = client.IgnoreAlreadyExists(
+			c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: secret.Namespace}}, owner),
+		); err == nil {
 			err = c.Create(ctx, secret, owner)
 		}
 		if err != nil {

@@ -21,7 +21,8 @@ import (
 )
 
 const (
-	// checkTimeout bounds the first contact with the registry, and pushTimeout the upload of about 20 MB for each architecture.
+	// checkTimeout bounds the first contact with the registry, and pushTimeout the upload of about 20 MB
+	// for each architecture.
 	checkTimeout = 15 * time.Second
 	pushTimeout  = 30 * time.Minute
 )
@@ -41,22 +42,27 @@ func newRegistry(text string, architectures []string) (*registry, error) {
 	host, _, _ := strings.Cut(text, "/")
 	switch {
 	case strings.Contains(text, "@"): // what stands before it may be a password
-		return nil, exit.Errorf(exit.Usage, form+"; logins come from docker login or podman login", "REGISTRY cannot contain a login or a digest")
+		return nil, exit.Errorf(exit.Usage, form+"; logins come from docker login or podman login",
+			"REGISTRY cannot contain a login or a digest")
 	case strings.Contains(text, "://"):
 		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is a URL", text)
 	case !strings.ContainsAny(host, ".:"):
-		return nil, exit.Errorf(exit.Usage, form+"; for Docker Hub, write docker.io/ACCOUNT", "REGISTRY %q does not begin with a registry's domain or port", text)
+		return nil, exit.Errorf(exit.Usage, form+"; for Docker Hub, write docker.io/ACCOUNT",
+			"REGISTRY %q does not begin with a registry's domain or port", text)
 	case len(architectures) == 0:
 		return nil, exit.Errorf(exit.Usage, "leave ARCHS out to build for amd64 and arm64", "ARCHS is empty")
 	}
 	for _, a := range architectures {
 		if a != "amd64" && a != "arm64" {
-			return nil, exit.Errorf(exit.Usage, "use ARCHS=amd64, ARCHS=arm64 or ARCHS=amd64,arm64", "the operator is not built for the architecture %q", a)
+			return nil, exit.Errorf(exit.Usage, "use ARCHS=amd64, ARCHS=arm64 or ARCHS=amd64,arm64",
+				"the operator is not built for the architecture %q", a)
 		}
 	}
 	r := &registry{repository: text + "/kubectl-mssql", architectures: architectures}
 	var err error
-	if r.parsed, err = name.NewRepository(r.repository); err != nil || strings.Contains(text, "//") || strings.Contains(text, "..") {
+	if r.parsed, err = name.NewRepository(r.repository); err != nil ||
+		strings.Contains(text, "//") ||
+		strings.Contains(text, "..") {
 		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is not the name of a registry with a path", text)
 	}
 	return r, nil
@@ -67,11 +73,14 @@ func (r *registry) host() string {
 	return host
 }
 
-// check finds the user's login. It then begins an upload and cancels it, which shows that the registry answers and takes the login.
+// check finds the user's login. It then begins an upload and cancels it, which shows that the registry
+// answers and takes the login.
 func (r *registry) check(ctx context.Context, logins LoginFiles) error {
 	var err error
 	if r.login, err = logins.find(ctx, r.parsed); err != nil {
-		return exit.Errorf(exit.Unexpected, "repair the file or its credential helper, then run: docker login "+r.host(), "cannot read your login for %s: %w", r.host(), err)
+		return exit.Errorf(exit.Unexpected,
+			"repair the file or its credential helper, then run: docker login "+r.host(),
+			"cannot read your login for %s: %w", r.host(), err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -85,8 +94,8 @@ func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
 	return remote.DefaultTransport.RoundTrip(r.WithContext(w.ctx))
 }
 
-// deliver pushes the image under a tag of its own. Pods of earlier builds still name theirs, and registries delete images
-// that have lost their tag, or refuse to move a tag.
+// deliver pushes the image under a tag of its own. Pods of earlier builds still name theirs, and registries delete
+// images that have lost their tag, or refuse to move a tag.
 func (r *registry) deliver(ctx context.Context, b builder) (string, error) {
 	binaries := map[string]string{}
 	for _, a := range r.architectures {
@@ -160,7 +169,8 @@ func (r *registry) explain(err error) error {
 		}
 		hint := "check REGISTRY, and that this machine can reach it"
 		if strings.Contains(why, "x509: ") {
-			hint = "add the registry's certificate authority to those of this machine; on Linux, SSL_CERT_FILE can name its file"
+			hint = "add the registry's certificate authority to those of this machine; on Linux, " +
+				"SSL_CERT_FILE can name its file"
 		}
 		return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), why)
 	}
@@ -171,12 +181,15 @@ func (r *registry) explain(err error) error {
 	denied := answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden
 	switch {
 	case denied && r.login.file == "":
-		return exit.Errorf(exit.Forbidden, "log in first: "+logIn, "cannot push to %s without a login: the registry answers %s", r.repository, said)
+		return exit.Errorf(exit.Forbidden, "log in first: "+logIn,
+			"cannot push to %s without a login: the registry answers %s", r.repository, said)
 	case denied:
-		return exit.Errorf(exit.Forbidden, "check the path in REGISTRY, and replace or remove that login; to replace it: "+logIn,
+		return exit.Errorf(exit.Forbidden,
+			"check the path in REGISTRY, and replace or remove that login; to replace it: "+logIn,
 			"cannot push to %s with the login in %s: the registry answers %s", r.repository, r.login.file, said)
 	}
-	return exit.Errorf(exit.Unexpected, "check REGISTRY; some registries want the project or the repository kubectl-mssql to be created first",
+	return exit.Errorf(exit.Unexpected,
+		"check REGISTRY; some registries want the project or the repository kubectl-mssql to be created first",
 		"cannot push to %s: the registry answers %s", r.repository, said)
 }
 

@@ -43,7 +43,9 @@ func writeLayout(w io.Writer, tag string, index v1.ImageIndex) error {
 	if err != nil {
 		return err
 	}
-	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{"org.opencontainers.image.ref.name": tag})); err != nil {
+	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{
+		"org.opencontainers.image.ref.name": tag,
+	})); err != nil {
 		return err
 	}
 	archive := tar.NewWriter(w)

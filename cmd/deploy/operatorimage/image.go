@@ -30,17 +30,24 @@ func New(binary, architecture string) (v1.Image, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
-	layer, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(files)), nil },
+	layer, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) {
+		return io.NopCloser(bytes.NewReader(files)), nil
+	},
 		tarball.WithMediaType(types.OCILayer), tarball.WithCompressedCaching)
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	base, err = mutate.ConfigFile(base, &v1.ConfigFile{
-		OS: "linux", Architecture: architecture, RootFS: v1.RootFS{Type: "layers"}, Created: v1.Time{Time: time.Unix(0, 0).UTC()},
+		OS:           "linux",
+		Architecture: architecture,
+		RootFS:       v1.RootFS{Type: "layers"},
+		Created:      v1.Time{Time: time.Unix(0, 0).UTC()},
 		Config: v1.Config{
-			Entrypoint: []string{"/" + program}, Env: []string{"HOME=/home/nonroot"}, WorkingDir: "/home/nonroot",
-			User: fmt.Sprintf("%[1]d:%[1]d", user),
+			Entrypoint: []string{"/" + program},
+			Env:        []string{"HOME=/home/nonroot"},
+			WorkingDir: "/home/nonroot",
+			User:       fmt.Sprintf("%[1]d:%[1]d", user),
 		},
 	})
 	if err != nil {
@@ -58,7 +65,8 @@ func Index(binaries map[string]string) (v1.ImageIndex, error) {
 			return nil, err
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
-			Add: image, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
+			Add:        image,
+			Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
 		})
 	}
 	return index, nil
@@ -79,7 +87,10 @@ func filesystem(binary string) ([]byte, error) {
 	}{
 		{Header: tar.Header{Name: "etc/", Mode: 0o755}},
 		{Header: tar.Header{Name: "etc/group", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%d:\n", user)},
-		{Header: tar.Header{Name: "etc/passwd", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", user)},
+		{
+			Header:  tar.Header{Name: "etc/passwd", Mode: 0o644},
+			content: fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", user),
+		},
 		{Header: tar.Header{Name: "home/", Mode: 0o755}},
 		{Header: tar.Header{Name: "home/nonroot/", Mode: 0o700, Uid: user, Gid: user}},
 		{Header: tar.Header{Name: program, Mode: 0o755}, content: code},

@@ -78,7 +78,9 @@ func TestWriteOCIArchive_EachArchitectureHasItsOwnBinary(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range files(t, &archive) {
 		path := filepath.Join(dir, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600)); err != nil {
+		if err := errors.Join(
+			os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -91,7 +93,8 @@ func TestWriteOCIArchive_EachArchitectureHasItsOwnBinary(t *testing.T) {
 		t.Fatalf("%d images", len(manifests))
 	}
 	for _, m := range manifests {
-		if got := files(t, mutate.Extract(must(index.Image(m.Digest))))[program]; got != "for "+m.Platform.Architecture {
+		if got := files(t,
+			mutate.Extract(must(index.Image(m.Digest))))[program]; got != "for "+m.Platform.Architecture {
 			t.Errorf("the image for %s holds %q", m.Platform, got)
 		}
 	}
@@ -103,9 +106,14 @@ func TestWriteArchive_HoldsTheBinaryAndAUserThatIsNotRoot(t *testing.T) {
 	if err := WriteArchive(&archive, "example.com/kubectl-mssql:1", must(New(binary(t, "code"), "amd64"))); err != nil {
 		t.Fatal(err)
 	}
-	image := must(tarball.Image(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(archive.Bytes())), nil }, nil))
+	image := must(tarball.Image(func() (io.ReadCloser, error) {
+		return io.NopCloser(bytes.NewReader(archive.Bytes())), nil
+	}, nil))
 	config, all := must(image.ConfigFile()).Config, files(t, mutate.Extract(image))
-	if config.User != "65532:65532" || len(config.Entrypoint) != 1 || all[config.Entrypoint[0][1:]] != "code" || len(all) != 3 {
+	if config.User != "65532:65532" ||
+		len(config.Entrypoint) != 1 ||
+		all[config.Entrypoint[0][1:]] != "code" ||
+		len(all) != 3 {
 		t.Errorf("%+v with the files %v", config, all)
 	}
 }

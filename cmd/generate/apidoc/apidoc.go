@@ -53,7 +53,8 @@ func Markdown() (string, error) {
 const preface = `<!-- Generated from the CRDs by ` + "`make generate`" + `; do not edit. -->
 # API reference
 
-Every field of every kind. ` + "`kubectl explain sqlag.spec.storage`" + ` prints the same descriptions. Fields of Kubernetes' own types,
+Every field of every kind. ` + "`kubectl explain sqlag.spec.storage`" +
+	` prints the same descriptions. Fields of Kubernetes' own types,
 such as ` + "`affinity`" + `, are described by ` + "`kubectl explain pod.spec`" + `.
 
 `
@@ -83,7 +84,8 @@ func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ 
 			t.object("", schema, member(typ, part))
 			fmt.Fprintf(b, "\n### %s %s\n\n", names.Kind, part)
 			if !t.written {
-				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s", t.rows.String())
+				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
+					t.rows.String())
 				continue
 			}
 			t.check(root)

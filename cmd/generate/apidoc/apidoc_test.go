@@ -30,7 +30,8 @@ func TestMarkdown_ShowsEachKindOfField(t *testing.T) {
 	for _, want := range []string{
 		"\n## SQLServerAvailabilityGroup\n", "\n### SQLServerInstance spec\n", "or `sqlag` · namespaced\n",
 		"| `acceptEula` | `Y` | required | ",
-		"| `replicas[].availabilityMode` | `SynchronousCommit`, `AsynchronousCommit`, `ConfigurationOnly` | `SynchronousCommit` | ",
+		"| `replicas[].availabilityMode` | `SynchronousCommit`, `AsynchronousCommit`, " +
+			"`ConfigurationOnly` | `SynchronousCommit` | ",
 		"| `affinity` | Kubernetes `v1.Affinity` |  | ",
 		"| `endpointPort` | integer, 1 to 65535 | `5022` | ",
 		"| `storage.dataVolumeSize` | quantity | `10Gi` | ",

@@ -65,7 +65,8 @@ var cases = map[string]struct {
 	options func(*manifests.Options)
 }{
 	"the defaults": {values: "{}", options: func(*manifests.Options) {}},
-	"a mirror, nodes of their own and a network policy": {values: `
+	"a mirror, nodes of their own and a network policy": {
+		values: `
 image: {repository: "registry.example.com:5000/mirror/kubectl-mssql", tag: 1.2.3, pullPolicy: Always}
 imagePullSecrets: [{name: mirror}, {name: second}]
 nodeSelector: {pool: infra, "example.com/zone": "1"}
@@ -76,42 +77,58 @@ networkPolicy: true
 monitoring: true
 replicas: 3
 logLevel: debug
-`, options: func(o *manifests.Options) {
-		o.Image = "registry.example.com:5000/mirror/kubectl-mssql:1.2.3"
-		o.ImagePullPolicy = corev1.PullAlways
-		o.ImagePullSecrets = []string{"mirror", "second"}
-		o.NodeSelector = map[string]string{"pool": "infra", "example.com/zone": "1"}
-		o.Tolerations = []corev1.Toleration{
-			{Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra", Effect: corev1.TaintEffectNoSchedule},
-			{Operator: corev1.TolerationOpExists},
-		}
-		o.NetworkPolicy = true
-		o.Monitoring = true
-		o.Replicas = 3
-		o.LogLevel = "debug"
-	}},
-	"watched namespaces, one of digits and one given twice, beside another installation": {values: `
+`,
+		options: func(o *manifests.Options) {
+			o.Image = "registry.example.com:5000/mirror/kubectl-mssql:1.2.3"
+			o.ImagePullPolicy = corev1.PullAlways
+			o.ImagePullSecrets = []string{"mirror", "second"}
+			o.NodeSelector = map[string]string{"pool": "infra", "example.com/zone": "1"}
+			o.Tolerations = []corev1.Toleration{
+				{
+					Key:      "dedicated",
+					Operator: corev1.TolerationOpEqual,
+					Value:    "infra",
+					Effect:   corev1.TaintEffectNoSchedule,
+				},
+				{Operator: corev1.TolerationOpExists},
+			}
+			o.NetworkPolicy = true
+			o.Monitoring = true
+			o.Replicas = 3
+			o.LogLevel = "debug"
+		},
+	},
+	"watched namespaces, one of digits and one given twice, beside another installation": {
+		values: `
 watchNamespaces: [sales, "2024", sales, crm]
 replicas: 1
 monitoring: true
-`, options: func(o *manifests.Options) {
-		o.Namespace = "mssql-sales"
-		o.Monitoring = true
-		o.WatchNamespaces = []string{"sales", "2024", "sales", "crm"}
-		o.Replicas = 1
-	}},
-	"an image by digest in a namespace of digits": {values: `
+`,
+		options: func(o *manifests.Options) {
+			o.Namespace = "mssql-sales"
+			o.Monitoring = true
+			o.WatchNamespaces = []string{"sales", "2024", "sales", "crm"}
+			o.Replicas = 1
+		},
+	},
+	"an image by digest in a namespace of digits": {
+		values: `
 image: {digest: "sha256:` + digest + `", pullPolicy: Never}
 logLevel: error
-`, options: func(o *manifests.Options) {
-		o.Namespace = "42"
-		o.LogLevel = "error"
-		o.Image = manifests.Repository + "@sha256:" + digest
-		o.ImagePullPolicy = corev1.PullNever
-	}},
-	"an image by tag and digest": {values: `
+`,
+		options: func(o *manifests.Options) {
+			o.Namespace = "42"
+			o.LogLevel = "error"
+			o.Image = manifests.Repository + "@sha256:" + digest
+			o.ImagePullPolicy = corev1.PullNever
+		},
+	},
+	"an image by tag and digest": {
+		values: `
 image: {tag: "0.9.0", digest: "sha256:` + digest + `"}
-`, options: func(o *manifests.Options) { o.Image = manifests.Repository + ":0.9.0@sha256:" + digest }},
+`,
+		options: func(o *manifests.Options) { o.Image = manifests.Repository + ":0.9.0@sha256:" + digest },
+	},
 }
 
 const digest = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

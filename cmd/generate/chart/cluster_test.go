@@ -36,7 +36,9 @@ type administrator struct {
 func (a administrator) plugin(t *testing.T, line string) {
 	t.Helper()
 	s, _, out, errOut := iostreams.Test()
-	args := append(strings.Fields(strings.TrimPrefix(line, "kubectl mssql ")), "--wait=false", "--kubeconfig", a.Kubeconfig)
+	args := append(
+		strings.Fields(strings.TrimPrefix(line, "kubectl mssql ")), "--wait=false", "--kubeconfig", a.Kubeconfig,
+	)
 	if code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args); code != 0 {
 		t.Fatalf("%s: exit code %d\n%s%s", line, code, out, errOut)
 	}
@@ -66,18 +68,33 @@ func (a administrator) rollOut(ctx context.Context) error {
 	n := *d.Spec.Replicas
 	owner := metav1.NewControllerRef(d, appsv1.SchemeGroupVersion.WithKind("Deployment"))
 	set := &appsv1.ReplicaSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: d.Name, Labels: d.Spec.Template.Labels, OwnerReferences: []metav1.OwnerReference{*owner}},
-		Spec:       appsv1.ReplicaSetSpec{Replicas: &n, Selector: d.Spec.Selector, Template: d.Spec.Template},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:       d.Namespace,
+			Name:            d.Name,
+			Labels:          d.Spec.Template.Labels,
+			OwnerReferences: []metav1.OwnerReference{*owner},
+		},
+		Spec: appsv1.ReplicaSetSpec{Replicas: &n, Selector: d.Spec.Selector, Template: d.Spec.Template},
 	}
 	if err := a.Client.Create(ctx, set); err != nil {
 		return err
 	}
-	set.Status = appsv1.ReplicaSetStatus{ObservedGeneration: set.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n}
+	set.Status = appsv1.ReplicaSetStatus{
+		ObservedGeneration:   set.Generation,
+		Replicas:             n,
+		FullyLabeledReplicas: n,
+		ReadyReplicas:        n,
+		AvailableReplicas:    n,
+	}
 	if err := a.Client.Status().Update(ctx, set); err != nil {
 		return err
 	}
 	d.Status = appsv1.DeploymentStatus{
-		ObservedGeneration: d.Generation, Replicas: n, UpdatedReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
+		ObservedGeneration: d.Generation,
+		Replicas:           n,
+		UpdatedReplicas:    n,
+		ReadyReplicas:      n,
+		AvailableReplicas:  n,
 		Conditions: []appsv1.DeploymentCondition{
 			{Type: appsv1.DeploymentAvailable, Status: "True"},
 			{Type: appsv1.DeploymentProgressing, Status: "True", Reason: "NewReplicaSetAvailable"},
@@ -89,7 +106,8 @@ func (a administrator) rollOut(ctx context.Context) error {
 func TestReadme_ShowsTheCommandsOfTheInstallationPage(t *testing.T) {
 	t.Parallel()
 	page := printed.Commands(released(printed.Read(t, installationPage)), "helm install ")
-	if readme := printed.Commands(string(chartFiles(t)["README.md"]), "helm install "); len(page) == 0 || !slices.Equal(page, readme) {
+	if readme := printed.Commands(string(chartFiles(t)["README.md"]), "helm install "); len(page) == 0 ||
+		!slices.Equal(page, readme) {
 		t.Errorf("the page has\n%q, the chart's README\n%q", page, readme)
 	}
 }

@@ -75,7 +75,8 @@ func (h helm) run(t *testing.T, values string, args ...string) (stdout, stderr [
 // template renders the archive as for a cluster of that version.
 func (h helm) template(t *testing.T, archive, namespace, kubernetes, values string) (stdout, stderr []byte, err error) {
 	t.Helper()
-	return h.run(t, values, "template", "operator", archive, "--namespace", namespace, "--kube-version", kubernetes, "--values", "-")
+	return h.run(t, values, "template", "operator", archive, "--namespace", namespace, "--kube-version", kubernetes,
+		"--values", "-")
 }
 
 var packOnce = sync.OnceValues(chart.Package)
@@ -161,7 +162,8 @@ func TestCI_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 func TestCI_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
-		if _, errOut, err := h.template(t, archive, "any", "1.29.9", ""); err == nil || !strings.Contains(string(errOut), "kubeVersion") {
+		if _, errOut, err := h.template(t, archive, "any", "1.29.9", ""); err == nil ||
+			!strings.Contains(string(errOut), "kubeVersion") {
 			t.Errorf("%v: %s", err, errOut)
 		}
 		if _, errOut, err := h.template(t, archive, "any", "1.30.0", ""); err != nil {
@@ -182,7 +184,9 @@ func TestCI_Helm_LintFindsNothing(t *testing.T) {
 // A parent chart switches its dependencies with a value that Helm also shows to the dependency's schema.
 func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
-		m := regexp.MustCompile("(?s)```yaml\n(dependencies:.*?)```").FindStringSubmatch(printed.Read(t, installationPage))
+		m := regexp.MustCompile(
+			"(?s)```yaml\n(dependencies:.*?)```",
+		).FindStringSubmatch(printed.Read(t, installationPage))
 		if m == nil {
 			t.Fatalf("%s does not show the chart as a dependency", installationPage)
 		}
@@ -190,13 +194,22 @@ func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 		if err := os.Mkdir(filepath.Join(parent, "charts"), 0o750); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.Rename(packed(t), filepath.Join(parent, "charts", released("kubectl-mssql-VERSION.tgz"))); err != nil {
+		if err := os.Rename(packed(t),
+			filepath.Join(parent, "charts", released("kubectl-mssql-VERSION.tgz"))); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(parent, "Chart.yaml"), []byte("apiVersion: v2\nname: platform\nversion: 1.0.0\n"+released(m[1])), 0o600); err != nil {
+		if err := os.WriteFile(
+			filepath.Join(parent, "Chart.yaml"),
+			[]byte("apiVersion: v2\nname: platform\nversion: 1.0.0\n"+released(m[1])),
+			0o600,
+		); err != nil {
 			t.Fatal(err)
 		}
-		for values, want := range map[string]bool{"{}": true, "kubectl-mssql: {enabled: true}": true, "kubectl-mssql: {enabled: false}": false} {
+		for values, want := range map[string]bool{
+			"{}":                              true,
+			"kubectl-mssql: {enabled: true}":  true,
+			"kubectl-mssql: {enabled: false}": false,
+		} {
 			out, errOut, err := h.template(t, parent, manifests.DefaultNamespace, "1.36.0", values)
 			if got := bytes.Contains(out, []byte("\nkind: Deployment\n")); err != nil || got != want {
 				t.Errorf("%s: the operator is rendered: %t, want %t: %v\n%s", values, got, want, err, errOut)

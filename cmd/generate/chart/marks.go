@@ -30,12 +30,17 @@ const (
 // marked are the options with a mark for every value.
 func marked() manifests.Options {
 	return manifests.Options{
-		Namespace: markNamespace, Image: markImage, ImagePullPolicy: markPullPolicy,
-		ImagePullSecrets: []string{markPullSecret}, Replicas: markReplicas,
-		WatchNamespaces: []string{markWatched}, LogLevel: markLogLevel,
-		NodeSelector:  map[string]string{markNodeLabel: "true"},
-		Tolerations:   []corev1.Toleration{{Key: markTaint, Operator: corev1.TolerationOpExists}},
-		NetworkPolicy: true, Monitoring: true,
+		Namespace:        markNamespace,
+		Image:            markImage,
+		ImagePullPolicy:  markPullPolicy,
+		ImagePullSecrets: []string{markPullSecret},
+		Replicas:         markReplicas,
+		WatchNamespaces:  []string{markWatched},
+		LogLevel:         markLogLevel,
+		NodeSelector:     map[string]string{markNodeLabel: "true"},
+		Tolerations:      []corev1.Toleration{{Key: markTaint, Operator: corev1.TolerationOpExists}},
+		NetworkPolicy:    true,
+		Monitoring:       true,
 	}
 }
 
@@ -73,27 +78,57 @@ var blocks = []block{
 	asValue("nodeSelector", map[string]any{markNodeLabel: "true"}),
 	asValue("tolerations", []any{map[string]any{"key": markTaint, "operator": "Exists"}}),
 	asValue("watchNamespaces", []any{markWatched}),
-	{key: "imagePullSecrets", value: []any{markPullSecret}, mark: markPrefix + "pull-secret-names", write: func(indent string) string {
-		return "{{- with $.Values.imagePullSecrets }}\n" + indent + "imagePullSecrets:\n" +
-			"{{- range . }}\n" + indent + "- {{ .name | quote }}\n{{- end }}\n{{- end }}\n"
-	}},
-	{key: "namespaceSelector", value: map[string]any{"matchNames": []any{markWatched}}, mark: markPrefix + "namespace-selector", write: func(indent string) string {
-		return indent + "namespaceSelector:\n{{- with $.Values.watchNamespaces }}\n" + indent + "  matchNames:\n" +
-			"{{- range uniq (sortAlpha .) }}\n" + indent + "  - {{ . | quote }}\n{{- end }}\n{{- else }}\n" + indent + "  any: true\n{{- end }}\n"
-	}},
-	{key: "networkPolicy", value: true, mark: markPrefix + "network-policy", write: func(indent string) string {
-		return "{{- if $.Values.networkPolicy }}\n" + indent + "networkPolicy: true\n{{- end }}\n"
-	}},
-	{key: "monitoring", value: true, mark: markPrefix + "monitoring", write: func(indent string) string {
-		return "{{- if $.Values.monitoring }}\n" + indent + "monitoring: true\n{{- end }}\n"
-	}},
+	{
+		key:   "imagePullSecrets",
+		value: []any{markPullSecret},
+		mark:  markPrefix + "pull-secret-names",
+		write: func(indent string) string {
+			return "{{- with $.Values.imagePullSecrets }}\n" + indent + "imagePullSecrets:\n" +
+				"{{- range . }}\n" + indent + "- {{ .name | quote }}\n{{- end }}\n{{- end }}\n"
+		},
+	},
+	{
+		key:   "namespaceSelector",
+		value: map[string]any{"matchNames": []any{markWatched}},
+		mark:  markPrefix + "namespace-selector",
+		write: func(indent string) string {
+			return indent + "namespaceSelector:\n{{- with $.Values.watchNamespaces }}\n" + indent + "  matchNames:\n" +
+				"{{- range uniq (sortAlpha .) }}\n" + indent + "  - {{ . | quote }}\n{{- end }}\n{{- else }}\n" +
+				indent +
+				"  any: true\n{{- end }}\n"
+		},
+	},
+	{
+		key:   "networkPolicy",
+		value: true,
+		mark:  markPrefix + "network-policy",
+		write: func(indent string) string {
+			return "{{- if $.Values.networkPolicy }}\n" + indent + "networkPolicy: true\n{{- end }}\n"
+		},
+	},
+	{
+		key:   "monitoring",
+		value: true,
+		mark:  markPrefix + "monitoring",
+		write: func(indent string) string {
+			return "{{- if $.Values.monitoring }}\n" + indent + "monitoring: true\n{{- end }}\n"
+		},
+	},
 }
 
 // asValue is a key whose value the chart's value of the same name has the form of.
 func asValue(key string, value any) block {
-	return block{key: key, value: value, mark: markPrefix + "value-of-" + key, write: func(indent string) string {
-		return fmt.Sprintf("{{- with $.Values.%[1]s }}\n%[2]s%[1]s:\n%[2]s  {{- toYaml . | nindent %[3]d }}\n{{- end }}\n", key, indent, len(indent)+2)
-	}}
+	return block{
+		key:   key,
+		value: value,
+		mark:  markPrefix + "value-of-" + key,
+		write: func(indent string) string {
+			return fmt.Sprintf(
+				"{{- with $.Values.%[1]s }}\n%[2]s%[1]s:\n%[2]s  {{- toYaml . | nindent %[3]d }}\n{{- end }}\n",
+				key, indent, len(indent)+2,
+			)
+		},
+	}
 }
 
 // labelManagedBy says Helm in a release, which is how install and check know whose it is.

@@ -23,16 +23,25 @@ func TestObjectTemplate_ReplacesOrRefusesEveryMark(t *testing.T) {
 	t.Parallel()
 	object := func(value any) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{
-			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "x"}, "data": map[string]any{"key": value},
+			"apiVersion": "v1",
+			"kind":       "ConfigMap",
+			"metadata":   map[string]any{"name": "x"},
+			"data":       map[string]any{"key": value},
 		}}
 	}
 	for name, c := range map[string]struct {
 		value any
 		want  string // empty: an error
 	}{
-		"a whole value is quoted":                  {value: markNamespace, want: `key: {{ $.Release.Namespace | quote }}`},
-		"within a value it is not":                 {value: "--in=" + markNamespace + ".svc", want: `key: --in={{ $.Release.Namespace }}.svc`},
-		"a number":                                 {value: int64(markReplicas), want: `key: {{ $.Values.replicas }}`},
+		"a whole value is quoted": {
+			value: markNamespace,
+			want:  `key: {{ $.Release.Namespace | quote }}`,
+		},
+		"within a value it is not": {
+			value: "--in=" + markNamespace + ".svc",
+			want:  `key: --in={{ $.Release.Namespace }}.svc`,
+		},
+		"a number": {value: int64(markReplicas), want: `key: {{ $.Values.replicas }}`},
 		"braces of a description stay as they are": {value: "see {{ x }}", want: `key: see {{ "{{" }} x }}`},
 		"a list under a key that nobody knows":     {value: []any{markPullSecret}, want: ""},
 		"a node label under another key":           {value: map[string]any{markNodeLabel: "true"}, want: ""},

@@ -25,8 +25,12 @@ func Package() ([]byte, error) {
 	tw := tar.NewWriter(zw)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		h := &tar.Header{
-			Name: Name + "/" + name, Mode: 0o644, Size: int64(len(files[name])), Typeflag: tar.TypeReg,
-			ModTime: time.Unix(0, 0).UTC(), Format: tar.FormatUSTAR,
+			Name:     Name + "/" + name,
+			Mode:     0o644,
+			Size:     int64(len(files[name])),
+			Typeflag: tar.TypeReg,
+			ModTime:  time.Unix(0, 0).UTC(),
+			Format:   tar.FormatUSTAR,
 		}
 		if err := tw.WriteHeader(h); err != nil {
 			return nil, fmt.Errorf("pack the chart: %s: %w", name, err)

@@ -79,7 +79,8 @@ func objectTemplates() (map[string][]byte, error) {
 			before = "{{- range $namespace := uniq (sortAlpha $.Values.watchNamespaces) }}\n"
 			after = "{{- end }}\n"
 		case !inWide[identity(u)]:
-			return nil, fmt.Errorf("%s %s depends on the watched namespaces in a way that the chart does not know", u.GetKind(), u.GetName())
+			return nil, fmt.Errorf("%s %s depends on the watched namespaces in a way that the chart does not know",
+				u.GetKind(), u.GetName())
 		}
 		if err := add(u, before, after); err != nil {
 			return nil, err

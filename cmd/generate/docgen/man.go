@@ -26,7 +26,14 @@ func Man(root *cobra.Command, source, date string) map[string]string {
 func man(p Page, shared []Flag, source, date string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".\\\" Generated from the command tree; do not edit.\n")
-	fmt.Fprintf(&b, ".TH %s 1 %s %s %s\n", quote(strings.ToUpper(file(p.Path))), quote(date), quote(source), quote("SQL Server in Kubernetes"))
+	fmt.Fprintf(
+		&b,
+		".TH %s 1 %s %s %s\n",
+		quote(strings.ToUpper(file(p.Path))),
+		quote(date),
+		quote(source),
+		quote("SQL Server in Kubernetes"),
+	)
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(file(p.Path)), roff(p.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(p.Use))
 	text := p.Long
@@ -60,7 +67,14 @@ func man(p Page, shared []Flag, source, date string) string {
 			if r.Optional {
 				note = " (optional)"
 			}
-			fmt.Fprintf(&b, ".TP\n.B %s\n%s, %s%s\n", roff(strings.Join(r.Verbs, ",")+" "+r.Name()), roff(string(r.Scope)), roff(r.Why), note)
+			fmt.Fprintf(
+				&b,
+				".TP\n.B %s\n%s, %s%s\n",
+				roff(strings.Join(r.Verbs, ",")+" "+r.Name()),
+				roff(string(r.Scope)),
+				roff(r.Why),
+				note,
+			)
 		}
 	}
 	var see []string

@@ -44,7 +44,8 @@ func index(pages []Page, groups []string, shared []Flag) string {
 			fmt.Fprintf(&b, "| [%s](%s.md) | %s |\n", short(p.Path), short(p.Path), cell(p.Short))
 		}
 	}
-	b.WriteString("\n## Flags of every verb\n\n`kubectl mssql options` lists them. A flag stands after the plugin's name: kubectl refuses `kubectl -n prod mssql status`.\n\n")
+	b.WriteString("\n## Flags of every verb\n\n`kubectl mssql options` lists them. " +
+		"A flag stands after the plugin's name: kubectl refuses `kubectl -n prod mssql status`.\n\n")
 	flagTable(&b, shared)
 	b.WriteString(`
 ## Environment
@@ -53,7 +54,8 @@ func index(pages []Page, groups []string, shared []Flag) string {
 | --- | --- |
 | ` + "`KUBECONFIG`" + ` | kubeconfig files, as for kubectl |
 | ` + "`NO_COLOR`" + `, ` + "`TERM=dumb`" + ` | no color unless ` + "`--color=always`" + ` |
-| ` + "`LC_ALL`, `LC_CTYPE`, `LANG`" + ` | without UTF-8 only ASCII characters are printed, as with ` + "`--ascii`" + ` |
+| ` + "`LC_ALL`, `LC_CTYPE`, `LANG`" + ` | without UTF-8 only ASCII characters are printed, as with ` + "`--ascii`" +
+		` |
 | ` + "`MSSQL_PASSWORD`" + ` | ` + "`sql`" + `: the password of the login, also of ` + "`sa`" + ` |
 
 Exit codes are in [exit-codes.md](../exit-codes.md), permissions of all verbs in [permissions.md](../permissions.md).
@@ -96,7 +98,8 @@ func markdown(p Page) string {
 		b.WriteString("\n## Permissions\n\n")
 		permissions(&b, *p.Need)
 	}
-	b.WriteString("\nFlags of every verb: [`kubectl mssql options`](README.md#flags-of-every-verb). Exit codes: [exit-codes.md](../exit-codes.md).\n")
+	b.WriteString("\nFlags of every verb: [`kubectl mssql options`](README.md#flags-of-every-verb). Exit codes: " +
+		"[exit-codes.md](../exit-codes.md).\n")
 	if len(p.Flags) > 4 { // a long page
 		return toc.Add(b.String())
 	}

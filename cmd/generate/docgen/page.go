@@ -80,8 +80,13 @@ func children(cmd *cobra.Command) []*cobra.Command {
 
 func page(cmd *cobra.Command, shared map[string]bool) Page {
 	p := Page{
-		Path: cmd.CommandPath(), Use: cmd.UseLine(), Aliases: cmd.Aliases, Short: cmd.Short,
-		Long: strings.TrimSpace(cmd.Long), Example: dedent(cmd.Example), Group: groupTitle(cmd),
+		Path:    cmd.CommandPath(),
+		Use:     cmd.UseLine(),
+		Aliases: cmd.Aliases,
+		Short:   cmd.Short,
+		Long:    strings.TrimSpace(cmd.Long),
+		Example: dedent(cmd.Example),
+		Group:   groupTitle(cmd),
 	}
 	if cmd.HasParent() {
 		p.Parent = cmd.Parent().CommandPath()

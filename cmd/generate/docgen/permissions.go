@@ -26,14 +26,20 @@ these permissions: [deploy/rbac](../../deploy/rbac). [Security](../concepts/secu
 | Role | For | Also gives |
 | --- | --- | --- |
 | ` + "`kubectl-mssql-view`" + ` | verbs that change nothing | specs, logs and HTTP GET of all pods in the namespace |
-| ` + "`kubectl-mssql-operate`" + ` | also the verbs that change groups and instances | sa and every Secret of the namespace, through the image and the variables of a server |
-| ` + "`kubectl-mssql-data`" + ` | also ` + "`sql`" + ` and the other verbs that connect to the servers | sa and every Secret of the namespace, directly |
+| ` +
+		"`kubectl-mssql-operate`" +
+		` | also the verbs that change groups and instances | sa and every Secret of the namespace, through the image and the variables of a server |
+| ` + "`kubectl-mssql-data`" + ` | also ` + "`sql`" +
+		` and the other verbs that connect to the servers | sa and every Secret of the namespace, directly |
 
 Bind these with a RoleBinding in the namespace of the groups. Each has two companions, for optional lines of the output:
-bind ` + "`NAME-cluster`" + ` with a ClusterRoleBinding, and ` + "`NAME-operator`" + ` with a RoleBinding in the operator's namespace.
+bind ` + "`NAME-cluster`" + ` with a ClusterRoleBinding, and ` + "`NAME-operator`" +
+		` with a RoleBinding in the operator's namespace.
 
-` + "`install`, `upgrade` and `uninstall`" + ` need cluster-admin: in Kubernetes you can only grant permissions that you have.
-Only ` + "`database import`" + ` needs ` + "`pods/exec`" + `, and only to send files from your machine. No ready-made role has it:
+` + "`install`, `upgrade` and `uninstall`" +
+		` need cluster-admin: in Kubernetes you can only grant permissions that you have.
+Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
+		`, and only to send files from your machine. No ready-made role has it:
 [grant it for the pods of one server](../tasks/import-a-database.md#from-your-machine).
 
 ## Verbs
@@ -83,8 +89,10 @@ func Roles() (map[string]string, error) {
 		}
 		var b strings.Builder
 		b.WriteString("# Generated from the command tree by `make generate`; do not edit.\n")
-		b.WriteString("# Bind the first with a RoleBinding in the namespace of the groups, the second with a ClusterRoleBinding,\n")
-		b.WriteString("# and the third with a RoleBinding in the namespace of the operator. What they give: docs/concepts/security.md.\n")
+		b.WriteString("# Bind the first with a RoleBinding in the namespace of the groups, " +
+			"the second with a ClusterRoleBinding,\n")
+		b.WriteString("# and the third with a RoleBinding in the namespace of the operator. What they give: " +
+			"docs/concepts/security.md.\n")
 		for _, r := range roles {
 			text, err := yaml.Marshal(r)
 			if err != nil {
@@ -100,12 +108,20 @@ func Roles() (map[string]string, error) {
 func clusterRole(name string, rules []rights.Rule) *rbacv1.ClusterRole {
 	r := &rbacv1.ClusterRole{
 		TypeMeta: metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
-			manifests.LabelPart: manifests.LabelPartValue, "app.kubernetes.io/component": "plugin",
-		}},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: name,
+			Labels: map[string]string{
+				manifests.LabelPart:           manifests.LabelPartValue,
+				"app.kubernetes.io/component": "plugin",
+			},
+		},
 	}
 	for _, rule := range rules {
-		r.Rules = append(r.Rules, rbacv1.PolicyRule{APIGroups: []string{rule.Group}, Resources: []string{rule.Resource}, Verbs: rule.Verbs})
+		r.Rules = append(r.Rules, rbacv1.PolicyRule{
+			APIGroups: []string{rule.Group},
+			Resources: []string{rule.Resource},
+			Verbs:     rule.Verbs,
+		})
 	}
 	return r
 }

@@ -46,27 +46,33 @@ func writes(verbs []string) bool {
 
 func TestRoles_ViewChangesNothingAndReadsNoSecret(t *testing.T) {
 	t.Parallel()
-	eachRule(t, func(role string) bool { return strings.HasPrefix(role, "kubectl-mssql-view") }, func(role, resource string, verbs []string) {
-		if (writes(verbs) && resource != "selfsubjectaccessreviews") || slices.Contains([]string{"*", "secrets", "pods/exec", "pods/attach", "pods/portforward"}, resource) {
-			t.Errorf("%s may %v %s", role, verbs, resource)
-		}
-	})
+	eachRule(t, func(role string) bool { return strings.HasPrefix(role, "kubectl-mssql-view") },
+		func(role, resource string, verbs []string) {
+			if (writes(verbs) && resource != "selfsubjectaccessreviews") ||
+				slices.Contains([]string{"*", "secrets", "pods/exec", "pods/attach", "pods/portforward"}, resource) {
+				t.Errorf("%s may %v %s", role, verbs, resource)
+			}
+		})
 }
 
 func TestRoles_ForTheClusterReadNoDataOfOtherApplications(t *testing.T) {
 	t.Parallel()
-	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-cluster") }, func(role, resource string, verbs []string) {
-		if (writes(verbs) && resource != "selfsubjectaccessreviews") || slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource) || strings.HasPrefix(resource, "pods") {
-			t.Errorf("%s may %v %s", role, verbs, resource)
-		}
-	})
+	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-cluster") },
+		func(role, resource string, verbs []string) {
+			if (writes(verbs) && resource != "selfsubjectaccessreviews") ||
+				slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource) ||
+				strings.HasPrefix(resource, "pods") {
+				t.Errorf("%s may %v %s", role, verbs, resource)
+			}
+		})
 }
 
 func TestRoles_ForTheOperatorsNamespaceChangeNothingAndReadNoSecret(t *testing.T) {
 	t.Parallel()
-	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-operator") }, func(role, resource string, verbs []string) {
-		if writes(verbs) || !slices.Contains([]string{"configmaps", "events", "pods", "pods/log"}, resource) {
-			t.Errorf("%s may %v %s", role, verbs, resource)
-		}
-	})
+	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-operator") },
+		func(role, resource string, verbs []string) {
+			if writes(verbs) || !slices.Contains([]string{"configmaps", "events", "pods", "pods/log"}, resource) {
+				t.Errorf("%s may %v %s", role, verbs, resource)
+			}
+		})
 }

@@ -38,7 +38,8 @@ func variable(name, title, series, label string) *dashboard.QueryVariableBuilder
 // several lets a variable have any number of values, and all at first.
 func several(v *dashboard.QueryVariableBuilder) *dashboard.QueryVariableBuilder {
 	return v.Multi(true).IncludeAll(true).AllValue(".+").Current(dashboard.VariableOption{
-		Text: dashboard.StringOrArrayOfString{String: new("All")}, Value: dashboard.StringOrArrayOfString{String: new("$__all")},
+		Text:  dashboard.StringOrArrayOfString{String: new("All")},
+		Value: dashboard.StringOrArrayOfString{String: new("$__all")},
 	})
 }
 
@@ -46,7 +47,10 @@ func (b board) build() (dashboard.Dashboard, error) {
 	d := dashboard.NewDashboardBuilder("SQL Server / " + b.title)
 	d.Uid(product+"-"+b.name).Description(b.description).Tags([]string{product}).
 		Time("now-3h", "now").Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
-		Link(dashboard.NewDashboardLinkBuilder("SQL Server").Type(dashboard.DashboardLinkTypeDashboards).Tags([]string{product}).KeepTime(true)).
+		Link(dashboard.NewDashboardLinkBuilder("SQL Server").
+			Type(dashboard.DashboardLinkTypeDashboards).
+			Tags([]string{product}).
+			KeepTime(true)).
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus"))
 	for _, v := range b.variables {
 		d.WithVariable(v)

@@ -34,7 +34,9 @@ func overTime(lines ...line) []cog.Builder[variants.Dataquery] {
 }
 
 func legend() *common.VizLegendOptionsBuilder {
-	return common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeList).Placement(common.LegendPlacementBottom)
+	return common.NewVizLegendOptionsBuilder().ShowLegend(true).
+		DisplayMode(common.LegendDisplayModeList).
+		Placement(common.LegendPlacementBottom)
 }
 
 func tooltip(mode common.TooltipDisplayMode) *common.VizTooltipOptionsBuilder {
@@ -43,7 +45,11 @@ func tooltip(mode common.TooltipDisplayMode) *common.VizTooltipOptionsBuilder {
 
 // graph takes a third of a line.
 func graph(title, description, unit string, lines ...line) *timeseries.PanelBuilder {
-	return timeseries.NewPanelBuilder().Title(title).Description(description).Unit(unit).Datasource(source()).Targets(overTime(lines...)).
+	return timeseries.NewPanelBuilder().Title(title).
+		Description(description).
+		Unit(unit).
+		Datasource(source()).
+		Targets(overTime(lines...)).
 		Span(8).Height(8).Min(0).LineWidth(1).FillOpacity(10).ShowPoints(common.VisibilityModeNever).
 		Legend(legend()).Tooltip(tooltip(common.TooltipDisplayModeMulti))
 }
@@ -55,14 +61,24 @@ func counts(title, description string, lines ...line) *timeseries.PanelBuilder {
 
 // states takes a whole line, and has a bar for each series.
 func states(title, description string, l line, names []dashboard.ValueMapping) *statetimeline.PanelBuilder {
-	return statetimeline.NewPanelBuilder().Title(title).Description(description).Unit(none).Datasource(source()).Targets(overTime(l)).
-		Span(24).Height(7).Mappings(names).FillOpacity(80).ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
+	return statetimeline.NewPanelBuilder().Title(title).
+		Description(description).
+		Unit(none).
+		Datasource(source()).
+		Targets(overTime(l)).
+		Span(24).
+		Height(7).
+		Mappings(names).
+		FillOpacity(80).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
 		Legend(legend()).Tooltip(tooltip(common.TooltipDisplayModeSingle))
 }
 
 // figure takes a sixth of a line, and shows the present value. A value that is unknown has no color.
 func figure(title, description, unit, expr string) *stat.PanelBuilder {
-	return labeled(title, description, line{expr: expr, legend: title}).Unit(unit).TextMode(common.BigValueTextModeValue)
+	return labeled(title, description, line{expr: expr, legend: title}).
+		Unit(unit).
+		TextMode(common.BigValueTextModeValue)
 }
 
 // labeled is a figure that shows its legend.
@@ -80,7 +96,9 @@ func from(value float64, color string) dashboard.Threshold {
 }
 
 func colors(steps ...dashboard.Threshold) *dashboard.ThresholdsConfigBuilder {
-	return dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(append([]dashboard.Threshold{{Color: "text"}}, steps...))
+	return dashboard.NewThresholdsConfigBuilder().Mode(
+		dashboard.ThresholdsModeAbsolute,
+	).Steps(append([]dashboard.Threshold{{Color: "text"}}, steps...))
 }
 
 // fullness has the limits of the condition StoragePressure and of the alert MSSQLVolumeFull.
@@ -110,7 +128,15 @@ type organize struct {
 
 // list takes half a line. It has a row for each set of the labels that its queries share.
 func list(title, description string, columns ...column) *table.PanelBuilder {
-	t := table.NewPanelBuilder().Title(title).Description(description).Unit(none).Datasource(source()).Span(12).Height(8).Filterable(true).Align(common.FieldTextAlignmentAuto).Thresholds(colors())
+	t := table.NewPanelBuilder().Title(title).
+		Description(description).
+		Unit(none).
+		Datasource(source()).
+		Span(12).
+		Height(8).
+		Filterable(true).
+		Align(common.FieldTextAlignmentAuto).
+		Thresholds(colors())
 	o := organize{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
 	for i, c := range columns {
 		t.WithTarget(query(i, c.expr).Instant().Format(prometheus.PromQueryFormatTable))
@@ -132,12 +158,17 @@ func list(title, description string, columns ...column) *table.PanelBuilder {
 }
 
 func sortBy(title string, descending bool) []cog.Builder[common.TableSortByFieldState] {
-	return []cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(title).Desc(descending)}
+	return []cog.Builder[common.TableSortByFieldState]{
+		common.NewTableSortByFieldStateBuilder().DisplayName(title).Desc(descending),
+	}
 }
 
 // inWords shows the values of a column as colored words.
 func inWords(all ...word) []dashboard.DynamicConfigValue {
-	return []dashboard.DynamicConfigValue{{Id: "mappings", Value: words(all...)}, {Id: "custom.cellOptions", Value: map[string]string{"type": "color-text"}}}
+	return []dashboard.DynamicConfigValue{
+		{Id: "mappings", Value: words(all...)},
+		{Id: "custom.cellOptions", Value: map[string]string{"type": "color-text"}},
+	}
 }
 
 // link is a data link of a cell.

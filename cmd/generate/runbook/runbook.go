@@ -15,9 +15,11 @@ func Markdown() string {
 	b.WriteString(`# Reason codes
 
 What each reason means that a condition, an event, ` + "`status` or `check`" + ` shows, and what to do. Start with
-` + "`kubectl mssql status NAME -v`" + `; the message names replicas and numbers. ` + "`NAME`" + ` is the availability group.
+` + "`kubectl mssql status NAME -v`" + `; the message names replicas and numbers. ` + "`NAME`" +
+		` is the availability group.
 If clients cannot write, read [Writes are down](../troubleshooting/writes-are-down.md) first.
-The same text without a browser: ` + "`kubectl mssql explain CODE`" + ` (or the reason, its title, or a rule such as R12).
+The same text without a browser: ` + "`kubectl mssql explain CODE`" +
+		` (or the reason, its title, or a rule such as R12).
 
 This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes it.
 `)
@@ -49,7 +51,8 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 			bullets(&b, "Do", e.Do)
 		}
 	}
-	b.WriteString("\n## Errors of SQL Server\nWhat these errors mean in a group. `kubectl mssql explain Msg 976` prints the same text.\n")
+	b.WriteString("\n## Errors of SQL Server\nWhat these errors mean in a group. " +
+		"`kubectl mssql explain Msg 976` prints the same text.\n")
 	for _, e := range reasons.ServerErrors() {
 		fmt.Fprintf(&b, "\n### %s\n**%s.** %s\n", e.Code, e.Title, e.Summary)
 		bullets(&b, "Look", e.Look)

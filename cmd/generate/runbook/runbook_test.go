@@ -29,7 +29,8 @@ func TestCommandsCanBePasted(t *testing.T) {
 	}
 	for _, e := range reasons.All() {
 		for _, l := range slices.Concat(e.Look, e.Do) {
-			if marked := code(l); (strings.Contains(l, "kubectl ") && !strings.Contains(marked, "`")) || strings.HasSuffix(marked, ".`") {
+			if marked := code(l); (strings.Contains(l, "kubectl ") && !strings.Contains(marked, "`")) ||
+				strings.HasSuffix(marked, ".`") {
 				t.Errorf("%s %s: no command can be pasted from: %s", e.Code, e.Name, l)
 			}
 		}

@@ -61,8 +61,8 @@ func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 	return a, nil
 }
 
-// Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A missing or
-// damaged archive.json is no failure, because it must not stand in the way of a restore.
+// Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A
+// missing or damaged archive.json is no failure, because it must not stand in the way of a restore.
 func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	a, err := load(ctx, s, id)
 	if err == nil {
@@ -80,8 +80,9 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 		}
 	}
 	return nil, &store.Error{
-		Reason: store.ReasonNotFound, Message: fmt.Sprintf("the store has no archive %s under that prefix", id),
-		Remedy: "the plugin's backup list shows the archives of a store",
+		Reason:  store.ReasonNotFound,
+		Message: fmt.Sprintf("the store has no archive %s under that prefix", id),
+		Remedy:  "the plugin's backup list shows the archives of a store",
 	}
 }
 
@@ -150,7 +151,9 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 		summary := Summary{Info: a.info, Databases: len(lives)}
 		for _, l := range lives {
 			summary.Newest = later(summary.Newest, l.last.finishTime())
-			if !slices.ContainsFunc(systemDatabases, func(name string) bool { return strings.HasPrefix(l.last.folder, namePrefix(name)) }) {
+			if !slices.ContainsFunc(systemDatabases, func(name string) bool {
+				return strings.HasPrefix(l.last.folder, namePrefix(name))
+			}) {
 				summary.UserDatabases++
 			}
 		}

@@ -25,7 +25,8 @@ func TestWrites_NeverOverwrite(t *testing.T) {
 		check(f.PutSet(ctx, s))
 		check(f.PutTerm(ctx, chain.Term{Epoch: 1, Since: start}))
 		must(f.PutServer(ctx, start, []byte("sealed")))
-		expect(t, "creator", must(archive.Create(ctx, f.store, archive.Info{ID: f.Info().ID, Name: "other"})).Info().Name, "demo")
+		expect(t, "creator",
+			must(archive.Create(ctx, f.store, archive.Info{ID: f.Info().ID, Name: "other"})).Info().Name, "demo")
 	}
 	s.Version = "other"
 	expect(t, "other content is refused", errors.Is(f.PutSet(ctx, s), archive.ErrExists), true)
@@ -65,7 +66,11 @@ func TestPlan_NamesEachBadObject(t *testing.T) {
 		{folder: "data", want: "does not exist", change: nil},
 		{folder: "data", want: "has 2 bytes", change: func(b []byte) []byte { return b[:2] }},
 		{folder: "catalog", want: "damaged", change: func(b []byte) []byte { return b[:40] }},
-		{folder: "catalog", want: "larger than", change: func(b []byte) []byte { return append(b, bytes.Repeat([]byte(" "), 1<<20)...) }},
+		{
+			folder: "catalog",
+			want:   "larger than",
+			change: func(b []byte) []byte { return append(b, bytes.Repeat([]byte(" "), 1<<20)...) },
+		},
 		{folder: "catalog", want: "formatVersion 2", change: replace(`"formatVersion":1`, `"formatVersion":2,"id":7`)},
 		{folder: "catalog", want: "not in the place", change: replace(`"key":"data/`, `"key":"../other/data/`)},
 		{folder: "catalog", want: "cannot have", change: replace(`"bytes":`, `"bytes":9000000000000000`)},
@@ -99,15 +104,28 @@ func TestPlan_KnowsALossThatBeganBeforeItsFullBackup(t *testing.T) {
 	t.Parallel()
 	f := empty(t)
 	for _, s := range []chain.Set{
-		set("f1", "orders", "a", 0, 1, 1), set("l1", "orders", "a", 1, 1, 2), set("f2", "orders", "a", 3, 3, 3), set("l2", "orders", "a", 5, 2, 4),
+		set("f1", "orders", "a", 0, 1, 1),
+		set("l1", "orders", "a", 1, 1, 2),
+		set("f2", "orders", "a", 3, 3, 3),
+		set("l2", "orders", "a", 5, 2, 4),
 	} {
 		s.Epoch = 1
 		f.put(s)
 	}
 	l1 := set("l1", "orders", "a", 1, 1, 2)
 	check(f.PutTerm(t.Context(), chain.Term{
-		Epoch: 2, PreviousEpoch: 1, Since: hour(6), Forced: true,
-		Databases: []chain.TermDatabase{{Database: "orders", Family: l1.Family, StartLSN: l1.LastLSN, Fork: "next", ParentFork: l1.LastFork, ForkPointLSN: l1.LastLSN}},
+		Epoch:         2,
+		PreviousEpoch: 1,
+		Since:         hour(6),
+		Forced:        true,
+		Databases: []chain.TermDatabase{{
+			Database:     "orders",
+			Family:       l1.Family,
+			StartLSN:     l1.LastLSN,
+			Fork:         "next",
+			ParentFork:   l1.LastFork,
+			ForkPointLSN: l1.LastLSN,
+		}},
 	}))
 	if loss := must(f.plan("orders", hour(4))).Loss; loss == nil || !loss.Abandoned || !loss.From.Equal(hour(1)) {
 		t.Errorf("the loss is %+v", loss)
@@ -152,7 +170,10 @@ func TestVerifyAndTimeline_ShowRemovedObjects(t *testing.T) {
 	timeline, problems, err := f.Timeline(t.Context())
 	check(err)
 	w := timeline.Databases[0].Windows
-	if len(problems) != 2 || len(w) != 2 || !w[0].Until.Equal(hour(6)) || !w[1].From.Equal(hour(24).Add(200*time.Millisecond)) {
+	if len(problems) != 2 ||
+		len(w) != 2 ||
+		!w[0].Until.Equal(hour(6)) ||
+		!w[1].From.Equal(hour(24).Add(200*time.Millisecond)) {
 		t.Errorf("windows %v, problems %v", w, problems)
 	}
 }
@@ -161,7 +182,10 @@ func TestDatabases_RenamedAndCreatedAgain(t *testing.T) {
 	t.Parallel()
 	f := empty(t)
 	for _, s := range []chain.Set{
-		set("f1", "orders", "a", 0, 1, 1), set("l1", "orders", "a", 2, 1, 2), set("l2", "sales", "a", 4, 2, 3), set("l3", "sales", "a", 20, 3, 4),
+		set("f1", "orders", "a", 0, 1, 1),
+		set("l1", "orders", "a", 2, 1, 2),
+		set("l2", "sales", "a", 4, 2, 3),
+		set("l3", "sales", "a", 20, 3, 4),
 		set("f2", "orders", "b", 10, 1, 1), set("l4", "orders", "b", 20, 1, 2), set("f3", "dropped", "c", 1, 1, 1),
 	} {
 		f.put(s)
@@ -173,7 +197,11 @@ func TestDatabases_RenamedAndCreatedAgain(t *testing.T) {
 	if u, ok := errors.AsType[*chain.Unreachable](err); !ok || !u.Before.Equal(hour(2)) || !u.After.Equal(hour(10)) {
 		t.Errorf("between the two: %v", err)
 	}
-	for at, want := range map[int]string{1: "dropped/c orders/a ", 3: "dropped/c sales/a ", 15: "dropped/c? orders/b sales/a "} {
+	for at, want := range map[int]string{
+		1:  "dropped/c orders/a ",
+		3:  "dropped/c sales/a ",
+		15: "dropped/c? orders/b sales/a ",
+	} {
 		all, _, err := f.DatabasesAt(t.Context(), hour(at))
 		check(err)
 		var got string
@@ -193,7 +221,8 @@ func TestPlan_TwoServersWithOneName(t *testing.T) {
 		f.put(s)
 	}
 	expect(t, "ambiguous", strings.Contains(f.steps("local", time.Time{}), "each had a database"), true)
-	expect(t, "chosen", ids(must(f.Plan(t.Context(), archive.Request{Database: "local", Server: "demo-0"})).Restore), "f0")
+	expect(t, "chosen", ids(must(f.Plan(t.Context(), archive.Request{Database: "local", Server: "demo-0"})).Restore),
+		"f0")
 }
 
 // What the status calls restorable must have a plan, and no plan uses a damaged set.
@@ -204,7 +233,12 @@ func TestTail_ADamagedLogIsAHole(t *testing.T) {
 	live := must(f.Tail(t.Context(), d))
 	damaged := set("l2", "orders", "a", 3, 2, 3)
 	damaged.Damaged = true
-	for _, s := range []chain.Set{set("f1", "orders", "a", 1, 1, 1), set("l1", "orders", "a", 2, 1, 2), damaged, set("l3", "orders", "a", 4, 3, 4)} {
+	for _, s := range []chain.Set{
+		set("f1", "orders", "a", 1, 1, 1),
+		set("l1", "orders", "a", 2, 1, 2),
+		damaged,
+		set("l3", "orders", "a", 4, 3, 4),
+	} {
 		live.Add(f.put(s))
 		planned := must(f.plan("orders", time.Time{})).Until
 		for _, tail := range []*archive.Tail{live, must(f.Tail(t.Context(), d))} {
@@ -253,7 +287,11 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 	expect(t, "newest", tail.Full.ID+tail.Differential.ID+tail.Log.ID, "f1d1l6")
 	f.store.Remove(f.key("data", "f1"))
 	tail = must(f.Tail(t.Context(), d))
-	if tail.Full != nil || tail.HasBase("f1") || !tail.Until().IsZero() || tail.Hole() == nil || len(tail.Problems) != 1 {
+	if tail.Full != nil ||
+		tail.HasBase("f1") ||
+		!tail.Until().IsZero() ||
+		tail.Hole() == nil ||
+		len(tail.Problems) != 1 {
 		t.Errorf("a full backup without its file counts: %+v", tail)
 	}
 }
@@ -266,7 +304,11 @@ func TestStrays_CanBeAdopted(t *testing.T) {
 	f.store.Remove(f.key("catalog", "l0x1"))
 	f.store.Remove(f.key("catalog", s.ID))
 	strays := must(f.Strays(t.Context(), d, hour(20)))
-	if len(strays) != 1 || strays[0].ID != s.ID || strays[0].Key != s.Files[0].Key || strays[0].Epoch != 1 || !strays[0].End.Equal(s.End) {
+	if len(strays) != 1 ||
+		strays[0].ID != s.ID ||
+		strays[0].Key != s.Files[0].Key ||
+		strays[0].Epoch != 1 ||
+		!strays[0].End.Equal(s.End) {
 		t.Fatalf("strays: %+v", strays)
 	}
 	s.Run = "adopter"
@@ -300,7 +342,10 @@ func TestListAndDelete(t *testing.T) {
 	f.store.Poke("demo-abc1234/archive.json", []byte(`{"formatVersion":9}`))
 	f.store.Poke("photos/cat.jpg", nil)
 	all := must(archive.List(ctx, f.store))
-	if len(all) != 2 || all[0].Name != "demo" || all[0].Newest.Truncate(time.Hour) != hour(48) || !strings.Contains(fmt.Sprint(all[1].Err), "formatVersion 9") {
+	if len(all) != 2 ||
+		all[0].Name != "demo" ||
+		all[0].Newest.Truncate(time.Hour) != hour(48) ||
+		!strings.Contains(fmt.Sprint(all[1].Err), "formatVersion 9") {
 		t.Errorf("archives: %+v", all)
 	}
 	_, err := archive.Create(ctx, f.store, archive.Info{ID: "demo-abc1234"})

@@ -19,7 +19,8 @@ type CheckedTail struct {
 	Census Census
 }
 
-// Census is the number of complete sets in the newest chain of a database. [Archive.Unchanged] compares it with the store.
+// Census is the number of complete sets in the newest chain of a database. [Archive.Unchanged] compares
+// it with the store.
 type Census struct {
 	folder string
 	// since and until bound the ends of the sets. since is zero if the tail must be read again.
@@ -27,7 +28,8 @@ type Census struct {
 	sets         int
 }
 
-// FolderOf returns the [Database.Folder] of a key or prefix of the store, or "" if that is not below one of this archive.
+// FolderOf returns the [Database.Folder] of a key or prefix of the store, or "" if that is not below one
+// of this archive.
 func (a *Archive) FolderOf(key string) string {
 	if p := strings.Split(key, "/"); len(p) > 3 && p[0] == a.info.ID {
 		return p[2]
@@ -51,7 +53,8 @@ func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	return a.edited(func(o *store.Object) bool { return !hidden[setOf(o.Key)] })
 }
 
-// CheckedTail reads a tail and checks the files of its chain. damaged has the objects whose download has failed, which no listing shows.
+// CheckedTail reads a tail and checks the files of its chain. damaged has the objects whose download has
+// failed, which no listing shows.
 func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Problem) (*CheckedTail, error) {
 	view := a.withoutSets(damaged)
 	tail, err := view.Tail(ctx, d)
@@ -86,8 +89,8 @@ func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Proble
 	return t, err
 }
 
-// oldestFull returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as after the change
-// of a KMS key: that must not stop new backups.
+// oldestFull returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as after
+// the change of a KMS key: that must not stop new backups.
 func (r *reader) oldestFull(ctx context.Context, folder string) (time.Time, error) {
 	data, err := r.dataEntries(ctx, folder)
 	for _, e := range data {
@@ -126,7 +129,8 @@ func (t *CheckedTail) Behind(earlier *CheckedTail) bool {
 	return t.lastData().Before(earlier.lastData()) || t.Until().Before(earlier.Until())
 }
 
-// Unchanged reports whether the store is proven to have the sets of a census. It takes five requests, and two more for each 1,000 logs.
+// Unchanged reports whether the store is proven to have the sets of a census. It takes five requests, and
+// two more for each 1,000 logs.
 func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 	if c.since.IsZero() {
 		return false
@@ -135,8 +139,8 @@ func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 	return err == nil && sets == c.sets
 }
 
-// count returns the number of complete sets, in which the newest base and all manifests of data backups count once more. It reports
-// the other sets.
+// count returns the number of complete sets, in which the newest base and all manifests of data backups count once
+// more. It reports the other sets.
 func (r *reader) count(ctx context.Context, c Census) (int, error) {
 	data, err := r.dataEntries(ctx, c.folder)
 	if err != nil {
@@ -155,7 +159,9 @@ func (r *reader) count(ctx context.Context, c Census) (int, error) {
 	}
 	b, objects := &builder{reader: r}, r.files(ctx, c.folder, from, nil)
 	defer objects.stop()
-	for e, err := range r.merged(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool { return e.stem < from }), from) {
+	for e, err := range r.merged(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool {
+		return e.stem < from
+	}), from) {
 		if err != nil || e.endTime().After(c.until) {
 			return sets, err
 		}

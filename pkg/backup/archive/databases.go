@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// Listed is a database of which an archive has backups. A name that was dropped and created again is listed twice, and so is
-// a database that was renamed.
+// Listed is a database of which an archive has backups. A name that was dropped and created again is listed twice, and
+// so is a database that was renamed.
 type Listed struct {
 	Database
 	// First and Last are the finish of its oldest and of its newest set.
@@ -83,7 +83,12 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 		for _, e := range slices.Backward(append([]entry{l.first, l.last}, l.data...)) {
 			s, err := r.manifest(ctx, &e)
 			if s != nil {
-				all[i] = Listed{Database: DatabaseOf(*s), First: l.first.finishTime(), Last: l.last.finishTime(), Newest: *s}
+				all[i] = Listed{
+					Database: DatabaseOf(*s),
+					First:    l.first.finishTime(),
+					Last:     l.last.finishTime(),
+					Newest:   *s,
+				}
 				all[i].named = all[i].First.Add(-time.Millisecond)
 			}
 			if s != nil || err != nil {
@@ -114,8 +119,10 @@ func linkRenames(all []Listed, lives []life) {
 	for i := range lives {
 		next := -1
 		for j := range lives {
-			if lives[i].last.fork == lives[j].first.fork && familyOf(lives[i].last.folder) == familyOf(lives[j].first.folder) &&
-				all[j].First.After(all[i].Last) && (next < 0 || all[j].First.Before(all[next].First)) {
+			if lives[i].last.fork == lives[j].first.fork &&
+				familyOf(lives[i].last.folder) == familyOf(lives[j].first.folder) &&
+				all[j].First.After(all[i].Last) &&
+				(next < 0 || all[j].First.Before(all[next].First)) {
 				next = j
 			}
 		}
@@ -131,7 +138,8 @@ const (
 	staleWithoutLogs = 8 * 24 * time.Hour
 )
 
-// DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero time means now.
+// DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero
+// time means now.
 // Those that may have been dropped are marked as Stale, and not left out.
 func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*Problem, error) {
 	all, problems, err := a.Databases(ctx)
@@ -147,7 +155,8 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 		if !at.After(l.named) || (l.RenamedTo != "" && at.After(l.Last)) {
 			continue
 		}
-		l.Stale = at.Sub(l.Last) > staleWithoutLogs || (l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs)
+		l.Stale = at.Sub(l.Last) > staleWithoutLogs ||
+			(l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs)
 		i := slices.IndexFunc(then, func(o Listed) bool {
 			return o.Name == l.Name && (o.Server == l.Server || o.Server == "" || l.Server == "")
 		})

@@ -38,7 +38,8 @@ func (a *Archive) deleter(ctx context.Context, confirm func(context.Context) err
 	return d
 }
 
-// delete removes a manifest, unless it is "", and only then the objects. It returns false once more calls are of no use.
+// delete removes a manifest, unless it is "", and only then the objects. It returns false once more calls
+// are of no use.
 func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 	if d.confirm != nil {
 		d.denied = d.confirm(d.ctx)
@@ -99,7 +100,8 @@ func (d *deleter) finish(total *Pruned) error {
 	total.Objects = total.Objects + d.done.Objects
 	total.Bytes = total.Bytes + d.done.Bytes
 	if d.refusal != nil {
-		if note := "old backups stay because the store refuses to delete them: " + d.refusal.Error(); !slices.Contains(total.Notes, note) {
+		if note := "old backups stay because the store refuses to delete them: " +
+			d.refusal.Error(); !slices.Contains(total.Notes, note) {
 			total.Notes = append(total.Notes, note)
 		}
 	}
@@ -109,9 +111,9 @@ func (d *deleter) finish(total *Pruned) error {
 	return d.denied
 }
 
-// Delete removes the whole archive and returns how many objects and bytes that were. Manifests go first and archive.json last,
-// so that an interrupted call leaves no set without its file, and can be repeated. The caller must know that no server writes
-// here. Objects outside the format's folders stay.
+// Delete removes the whole archive and returns how many objects and bytes that were. Manifests go first and
+// archive.json last, so that an interrupted call leaves no set without its file, and can be repeated. The caller must
+// know that no server writes here. Objects outside the format's folders stay.
 func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err error) {
 	var done Pruned
 	for _, prefix := range []string{namedFolder, setsFolder, dataFolder, serverFolder, termsFolder, guideKey, infoKey} {

@@ -58,8 +58,17 @@ func kindFolder(folder string, kind chain.Kind) string {
 // entryOf names the manifest of a set that is normal and valid.
 func entryOf(s *chain.Set) entry {
 	f := facts{
-		end: s.End.UnixMilli(), finish: s.Finish.UnixMilli(), id: s.ID, epoch: s.Epoch, flags: string(s.Kind[:1]),
-		first: s.FirstLSN, last: s.LastLSN, fork: tag(s.LastFork), run: tag(s.Run), offset: offsetOf(s), bytes: s.Bytes(),
+		end:    s.End.UnixMilli(),
+		finish: s.Finish.UnixMilli(),
+		id:     s.ID,
+		epoch:  s.Epoch,
+		flags:  string(s.Kind[:1]),
+		first:  s.FirstLSN,
+		last:   s.LastLSN,
+		fork:   tag(s.LastFork),
+		run:    tag(s.Run),
+		offset: offsetOf(s),
+		bytes:  s.Bytes(),
 	}
 	if s.Kind != chain.Log {
 		f.guid, f.base = tag(s.SetGUID), tag(s.BaseGUID)
@@ -72,9 +81,11 @@ func entryOf(s *chain.Set) entry {
 	flag(flagCopyOnly, s.CopyOnly)
 	flag(flagDamaged, s.Damaged)
 	flag(flagSimple, s.RecoveryModel == chain.Simple)
-	flag(flagUnusual, s.BulkLogged || tag(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
+	flag(flagUnusual,
+		s.BulkLogged || tag(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
 	e := entry{folder: DatabaseOf(*s).Folder(), stem: stemOf(s), facts: f}
-	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags, f.first, f.last,
+	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags,
+		f.first, f.last,
 		f.fork, f.run, f.finish-f.end, f.offset, f.bytes, f.guid, f.base)
 	return e
 }
@@ -130,8 +141,19 @@ func parseEntry(key string) (entry, error) {
 	}
 	end, err := time.Parse(timeLayout, p[0])
 	e.facts = facts{
-		end: end.UnixMilli(), finish: end.UnixMilli() + number(p[8]), id: p[1], epoch: number(p[2]), flags: p[3], first: lsn(p[4]),
-		last: lsn(p[5]), fork: p[6], run: p[7], offset: number(p[9]), bytes: number(p[10]), guid: p[11], base: p[12],
+		end:    end.UnixMilli(),
+		finish: end.UnixMilli() + number(p[8]),
+		id:     p[1],
+		epoch:  number(p[2]),
+		flags:  p[3],
+		first:  lsn(p[4]),
+		last:   lsn(p[5]),
+		fork:   p[6],
+		run:    p[7],
+		offset: number(p[9]),
+		bytes:  number(p[10]),
+		guid:   p[11],
+		base:   p[12],
 	}
 	inPlace := (sub == "l" && e.kind() == chain.Log) || (sub == "d" && e.kind() != chain.Log && e.kind() != "")
 	if err != nil || !ok || !inPlace || !setID.MatchString(e.id) || e.finish < e.end || e.epoch < 0 || e.bytes < 0 ||
@@ -144,10 +166,28 @@ func parseEntry(key string) (entry, error) {
 // outline returns the set as far as its name shows it. The database, the zone and the term are those of like.
 func (e *entry) outline(like *chain.Set) chain.Set {
 	s := chain.Set{
-		ID: e.id, Kind: e.kind(), Database: like.Database, Family: like.Family, Server: like.Server, SetGUID: e.guid, BaseGUID: e.base,
-		FirstLSN: e.first, LastLSN: e.last, FirstFork: e.fork, LastFork: e.fork, End: e.endTime(), Finish: e.finishTime(),
-		Zone: like.Zone, Epoch: e.epoch, PreviousEpoch: like.PreviousEpoch, TermSince: like.TermSince, TermStartLSN: like.TermStartLSN,
-		TermForced: like.TermForced, Replica: like.Replica, CopyOnly: e.has(flagCopyOnly), Damaged: e.has(flagDamaged),
+		ID:            e.id,
+		Kind:          e.kind(),
+		Database:      like.Database,
+		Family:        like.Family,
+		Server:        like.Server,
+		SetGUID:       e.guid,
+		BaseGUID:      e.base,
+		FirstLSN:      e.first,
+		LastLSN:       e.last,
+		FirstFork:     e.fork,
+		LastFork:      e.fork,
+		End:           e.endTime(),
+		Finish:        e.finishTime(),
+		Zone:          like.Zone,
+		Epoch:         e.epoch,
+		PreviousEpoch: like.PreviousEpoch,
+		TermSince:     like.TermSince,
+		TermStartLSN:  like.TermStartLSN,
+		TermForced:    like.TermForced,
+		Replica:       like.Replica,
+		CopyOnly:      e.has(flagCopyOnly),
+		Damaged:       e.has(flagDamaged),
 	}
 	if like.UTCOffset != nil {
 		s.UTCOffset = new(int(e.offset))

@@ -37,22 +37,35 @@ type fixture struct {
 func empty(t *testing.T) fixture {
 	t.Helper()
 	s := storetest.New()
-	return fixture{Archive: must(archive.Create(t.Context(), s, archive.Info{ID: "demo-abc123", Name: "demo"})), t: t, store: s}
+	return fixture{
+		Archive: must(archive.Create(t.Context(), s, archive.Info{ID: "demo-abc123", Name: "demo"})),
+		t:       t,
+		store:   s,
+	}
 }
 
-// filled has db0 with four logs a day, l0x1 and so on, and a failover after every ten. d0x0 and d0x28 are full backups, and
-// d0x4, d0x8 and so on differentials.
+// filled has db0 with four logs a day, l0x1 and so on, and a failover after every ten. d0x0 and d0x28 are full backups,
+// and d0x4, d0x8 and so on differentials.
 func filled(t *testing.T, days int) fixture {
 	t.Helper()
 	s := storetest.New()
-	shape := archivetest.Shape{ID: "demo-abc123", Start: start, Days: days, Databases: 1, LogInterval: 6 * time.Hour, FailoverEvery: 10}
+	shape := archivetest.Shape{
+		ID:            "demo-abc123",
+		Start:         start,
+		Days:          days,
+		Databases:     1,
+		LogInterval:   6 * time.Hour,
+		FailoverEvery: 10,
+	}
 	return fixture{Archive: must(archivetest.Fill(t.Context(), s, shape, 1)), t: t, store: s}
 }
 
 // key finds the object of a set below catalog or data.
 func (f fixture) key(folder, id string) string {
 	keys := f.store.Keys()
-	if i := slices.IndexFunc(keys, func(k string) bool { return strings.Contains(k, "/"+folder+"/") && strings.Contains(k, "_"+id+"_") }); i >= 0 {
+	if i := slices.IndexFunc(keys, func(k string) bool {
+		return strings.Contains(k, "/"+folder+"/") && strings.Contains(k, "_"+id+"_")
+	}); i >= 0 {
 		return keys[i]
 	}
 	return ""
@@ -91,9 +104,17 @@ func hour(n int) time.Time { return start.Add(time.Duration(n) * time.Hour) }
 // set makes a set whose kind is the first letter of its ID. Its fork is named after its family.
 func set(id, name, family string, at int, first, last uint32) chain.Set {
 	return chain.Set{
-		ID: id, SetGUID: id, Kind: map[byte]chain.Kind{'f': chain.Full, 'd': chain.Differential, 'l': chain.Log}[id[0]], Database: name,
-		Family: family, FirstLSN: chain.NewLSN(1, first, 1), LastLSN: chain.NewLSN(1, last, 1), FirstFork: family, LastFork: family,
-		End: hour(at), Finish: hour(at),
+		ID:        id,
+		SetGUID:   id,
+		Kind:      map[byte]chain.Kind{'f': chain.Full, 'd': chain.Differential, 'l': chain.Log}[id[0]],
+		Database:  name,
+		Family:    family,
+		FirstLSN:  chain.NewLSN(1, first, 1),
+		LastLSN:   chain.NewLSN(1, last, 1),
+		FirstFork: family,
+		LastFork:  family,
+		End:       hour(at),
+		Finish:    hour(at),
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 // firstPage is how many keys of a listing are read before the first is used. They arrive in one answer.
 const firstPage = 1000
 
-// list yields keys in their order, on which all readers rely. If the first page is not in order, it sorts the whole listing in
-// memory. If a later one is not, it fails.
+// list yields keys in their order, on which all readers rely. If the first page is not in order, it sorts the whole
+// listing in memory. If a later one is not, it fails.
 func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		var held []store.Object
@@ -30,8 +30,9 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 				ordered = false
 				if n >= firstPage {
 					err = &store.Error{
-						Reason: store.ReasonInvalid, Message: "the store does not list " + a.Key(q.Prefix) + " in the order of the keys",
-						Remedy: "use a store or a kind of bucket that sorts its listings",
+						Reason:  store.ReasonInvalid,
+						Message: "the store does not list " + a.Key(q.Prefix) + " in the order of the keys",
+						Remedy:  "use a store or a kind of bucket that sorts its listings",
 					}
 				}
 			}

@@ -69,7 +69,9 @@ func checkSet(s *chain.Set) error {
 	}
 	prefix := dataPrefix(DatabaseOf(*s).Folder(), stemOf(s)) + "."
 	for _, f := range s.Files {
-		if rest, ok := strings.CutPrefix(f.Key, prefix); !ok || strings.Contains(rest, "/") || store.CheckKey(f.Key) != nil {
+		if rest, ok := strings.CutPrefix(f.Key, prefix); !ok ||
+			strings.Contains(rest, "/") ||
+			store.CheckKey(f.Key) != nil {
 			return fmt.Errorf("its file %.200q is not in the place of this set", f.Key)
 		}
 		if f.Bytes <= 0 || f.Bytes > maxSetBytes/maxFiles {

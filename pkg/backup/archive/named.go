@@ -60,8 +60,10 @@ func (a *Archive) NameTaken(ctx context.Context, name, request string) (bool, er
 	case err != nil:
 		return false, err
 	case n.Request != request:
-		return false, fmt.Errorf("archive %s already has a backup named %s, of %s; choose another name, or release that one first",
-			a.info.ID, name, humanize.RFC3339(n.Taken))
+		return false, fmt.Errorf(
+			"archive %s already has a backup named %s, of %s; choose another name, or release that one first",
+			a.info.ID, name, humanize.RFC3339(n.Taken),
+		)
 	}
 	return true, nil
 }
@@ -78,7 +80,11 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 	for i := range sets {
 		s := normal(sets[i])
 		e := entryOf(&s)
-		n.Taken, n.Sets = later(n.Taken, s.Finish), append(n.Sets, NamedSet{Database: DatabaseOf(s), Manifest: e.key, entry: e})
+		n.Taken, n.Sets = later(n.Taken, s.Finish), append(n.Sets, NamedSet{
+			Database: DatabaseOf(s),
+			Manifest: e.key,
+			entry:    e,
+		})
 	}
 	if err := a.verifyNamed(ctx, n); err != nil {
 		return err
@@ -108,7 +114,10 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	for i := range n.Sets {
 		s := &n.Sets[i]
 		s.entry, err = parseEntry(s.Manifest)
-		valid = valid && err == nil && s.entry.kind() == chain.Full && strings.HasPrefix(s.Manifest, kindFolder(s.Folder(), chain.Full))
+		valid = valid &&
+			err == nil &&
+			s.entry.kind() == chain.Full &&
+			strings.HasPrefix(s.Manifest, kindFolder(s.Folder(), chain.Full))
 	}
 	if !valid {
 		return Named{}, a.problem(namedKey(name), errors.New("it is damaged"))
@@ -142,13 +151,21 @@ func notAmong(names []string, format string, args ...any) error {
 	if len(names) == 0 {
 		remedy = "it has no named backups; the name may have expired, or be in another archive"
 	}
-	return &NamedError{backup.Obstacle{Reason: backup.ObstacleDatabase, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
+	return &NamedError{backup.Obstacle{
+		Reason:  backup.ObstacleDatabase,
+		Message: fmt.Sprintf(format, args...),
+		Remedy:  remedy,
+	}}
 }
 
 // unusableNamed turns a [*Problem] into a [*NamedError].
 func unusableNamed(err error) error {
 	if p, ok := errors.AsType[*Problem](err); ok {
-		return &NamedError{backup.Obstacle{Reason: backup.ObstacleFile, Message: p.Error(), Remedy: "put it back from a version or a copy of the bucket"}}
+		return &NamedError{backup.Obstacle{
+			Reason:  backup.ObstacleFile,
+			Message: p.Error(),
+			Remedy:  "put it back from a version or a copy of the bucket",
+		}}
 	}
 	return err
 }
@@ -162,8 +179,8 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 	return n, unusableNamed(err)
 }
 
-// PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If there is no way,
-// the error is a [*NamedError].
+// PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If there
+// is no way, the error is a [*NamedError].
 func (a *Archive) PlanNamed(ctx context.Context, n Named, database string) (Plan, error) {
 	i := slices.IndexFunc(n.Sets, func(s NamedSet) bool { return s.Name == database })
 	if i < 0 {
@@ -186,7 +203,8 @@ func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
 	})
 }
 
-// Listing is [Archive.Timeline] with the named backups, the oldest first. It checks each of their sets, with two requests.
+// Listing is [Archive.Timeline] with the named backups, the oldest first. It checks each of their sets,
+// with two requests.
 // With the name of a database, the timeline has only that one, and all of its history.
 // dropped has the thumbprints of the certificates that the server is known to lack.
 func (a *Archive) Listing(

@@ -13,7 +13,9 @@ import (
 func withName(t *testing.T) fixture {
 	t.Helper()
 	f := filled(t, 12)
-	check(f.PutNamed(t.Context(), "old", "r1", start.Add(200*day), []chain.Set{must(f.plan("db0", hour(7))).Steps[0].Set}))
+	check(f.PutNamed(t.Context(), "old", "r1", start.Add(200*day), []chain.Set{
+		must(f.plan("db0", hour(7))).Steps[0].Set,
+	}))
 	return f
 }
 
@@ -72,7 +74,9 @@ func TestNamed_ALostFileShows_AndTheNameGoesWithTheArchive(t *testing.T) {
 	f := withName(t)
 	file := f.key("data", "d0x0")
 	f.store.Remove(file)
-	if l, _, err := f.Listing(t.Context(), ""); err != nil || !strings.Contains(l.Named[0].Problem, file) || !strings.Contains(f.namedSteps(), file) {
+	if l, _, err := f.Listing(t.Context(), ""); err != nil ||
+		!strings.Contains(l.Named[0].Problem, file) ||
+		!strings.Contains(f.namedSteps(), file) {
 		t.Errorf("%+v, %v; plan: %s", l.Named, err, f.namedSteps())
 	}
 	_, _, err := f.Delete(t.Context())

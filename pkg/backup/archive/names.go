@@ -124,8 +124,8 @@ func ending(kind chain.Kind) string {
 	return ".bak"
 }
 
-// DataKey returns the key for the file of a set, relative to the archive. It depends on the set's database, kind, end, ID and
-// epoch.
+// DataKey returns the key for the file of a set, relative to the archive. It depends on the set's
+// database, kind, end, ID and epoch.
 func DataKey(s chain.Set) string {
 	s = normal(s)
 	return dataPrefix(DatabaseOf(s).Folder(), stemOf(&s)) + ending(s.Kind)

@@ -11,8 +11,8 @@ import (
 // clocksApart is how far before a position sets are listed, because the next primary's clock can be behind.
 const clocksApart = 10 * time.Minute
 
-// Next continues a database from its position. The manifests of the steps were read, and their files found with their sizes. It
-// sends two requests if the archive has nothing new, however long the history is.
+// Next continues a database from its position. The manifests of the steps were read, and their files found with their
+// sizes. It sends two requests if the archive has nothing new, however long the history is.
 func (a *Archive) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
 	r := a.reader()
 	folder := DatabaseOf(from.Last).Folder()
@@ -51,7 +51,12 @@ func (r *reader) anyAfter(ctx context.Context, f folderData, since time.Time, la
 }
 
 // continueIn reads and verifies the sets of a continuation, and plans again with what they show, until all were read.
-func (r *reader) continueIn(ctx context.Context, o *outline, from chain.Position, refused []string) (chain.Continuation, error) {
+func (r *reader) continueIn(
+	ctx context.Context,
+	o *outline,
+	from chain.Position,
+	refused []string,
+) (chain.Continuation, error) {
 	verified := map[string]*chain.Set{from.Last.ID: &from.Last}
 	for {
 		c := chain.Next(o.archive(), chain.Position{Last: tagged(from.Last), Base: tag(from.Base)}, refused)

@@ -36,19 +36,41 @@ func TestNext(t *testing.T) {
 		refused []string
 		want    string
 	}{
-		"nothing new":                    {want: "[] l1 "},
-		"new logs":                       {sets: []chain.Set{of("l2", 2, 20, 30), of("l3", 3, 30, 40)}, want: "[l2 l3] l3 "},
-		"an empty log moves the time":    {sets: []chain.Set{of("l2", 2, 20, 20)}, want: "[] l2 "},
-		"a newer full backup is skipped": {sets: []chain.Set{of("f2", 2, 25, 25), differential("d3", "f2", 3, 28)}, want: "[] l1 "},
-		"a gap":                          {sets: []chain.Set{of("l3", 3, 30, 40)}, want: "[] l1 MissingLog"},
-		"a differential bridges it":      {sets: []chain.Set{of("l3", 3, 30, 40), differential("d4", "f0", 4, 45), of("l5", 5, 40, 50)}, want: "[d4 l5] l5 "},
-		"also with a base that the logs have passed": {
-			sets: []chain.Set{of("f2", 2, 25, 25), of("l3", 3, 20, 30), of("l5", 5, 40, 50), differential("d6", "f2", 6, 55)}, want: "[l3 d6] d6 ",
+		"nothing new": {want: "[] l1 "},
+		"new logs": {
+			sets: []chain.Set{of("l2", 2, 20, 30), of("l3", 3, 30, 40)},
+			want: "[l2 l3] l3 ",
 		},
-		"but not with a base in the gap": {sets: []chain.Set{of("f2", 2, 25, 25), of("l5", 5, 40, 50), differential("d6", "f2", 6, 55)}, want: "[] l1 MissingLog"},
-		"a refused newest log is a gap":  {sets: []chain.Set{of("l2", 2, 20, 30)}, refused: []string{"l2"}, want: "[] l1 MissingLog"},
-		"SIMPLE recovery from now on":    {sets: []chain.Set{simple}, want: "[] l1 MissingLog"},
-		"the database was replaced":      {sets: []chain.Set{replaced}, want: "[] l1 BrokenLine"},
+		"an empty log moves the time": {sets: []chain.Set{of("l2", 2, 20, 20)}, want: "[] l2 "},
+		"a newer full backup is skipped": {
+			sets: []chain.Set{of("f2", 2, 25, 25), differential("d3", "f2", 3, 28)},
+			want: "[] l1 ",
+		},
+		"a gap": {sets: []chain.Set{of("l3", 3, 30, 40)}, want: "[] l1 MissingLog"},
+		"a differential bridges it": {
+			sets: []chain.Set{of("l3", 3, 30, 40), differential("d4", "f0", 4, 45), of("l5", 5, 40, 50)},
+			want: "[d4 l5] l5 ",
+		},
+		"also with a base that the logs have passed": {
+			sets: []chain.Set{
+				of("f2", 2, 25, 25),
+				of("l3", 3, 20, 30),
+				of("l5", 5, 40, 50),
+				differential("d6", "f2", 6, 55),
+			},
+			want: "[l3 d6] d6 ",
+		},
+		"but not with a base in the gap": {
+			sets: []chain.Set{of("f2", 2, 25, 25), of("l5", 5, 40, 50), differential("d6", "f2", 6, 55)},
+			want: "[] l1 MissingLog",
+		},
+		"a refused newest log is a gap": {
+			sets:    []chain.Set{of("l2", 2, 20, 30)},
+			refused: []string{"l2"},
+			want:    "[] l1 MissingLog",
+		},
+		"SIMPLE recovery from now on": {sets: []chain.Set{simple}, want: "[] l1 MissingLog"},
+		"the database was replaced":   {sets: []chain.Set{replaced}, want: "[] l1 BrokenLine"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -114,7 +136,10 @@ func TestModel_AFollowerNeverMixesHistories(t *testing.T) {
 				}
 			}
 			if plan, err := f.plan(s.Database, time.Time{}); err == nil {
-				at[s.Database] = &chain.Position{Last: plan.Steps[len(plan.Steps)-1].Set, Base: plan.Steps[0].Set.SetGUID}
+				at[s.Database] = &chain.Position{
+					Last: plan.Steps[len(plan.Steps)-1].Set,
+					Base: plan.Steps[0].Set.SetGUID,
+				}
 			}
 		}
 	}

@@ -30,7 +30,8 @@ func (p *Problem) Unwrap() error { return p.Err }
 type NewerFormat struct{ Version int }
 
 func (e *NewerFormat) Error() string {
-	return fmt.Sprintf("it has formatVersion %d, and this release reads version %d; upgrade kubectl-mssql", e.Version, FormatVersion)
+	return fmt.Sprintf("it has formatVersion %d, and this release reads version %d; upgrade kubectl-mssql",
+		e.Version, FormatVersion)
 }
 
 // Key returns the store's key for one that is relative to the archive, such as that of a set's file.
@@ -56,7 +57,8 @@ func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		if err = a.store.Put(ctx, a.Key(key), data); err != nil {
-			if stored, unread := a.store.Get(ctx, a.Key(key), int64(len(data))); unread == nil && bytes.Equal(stored, data) {
+			if stored, unread := a.store.Get(ctx, a.Key(key), int64(len(data))); unread == nil &&
+				bytes.Equal(stored, data) {
 				err = nil // only the answer was lost
 			}
 		}

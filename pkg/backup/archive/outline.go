@@ -87,7 +87,9 @@ func (r *reader) outline(ctx context.Context, family []folderData, s scope) (*ou
 	}
 	o := &outline{}
 	for _, f := range family {
-		f.data = slices.DeleteFunc(slices.Clone(f.data), func(e entry) bool { return e.endTime().Before(s.since) && !bases[e.guid] })
+		f.data = slices.DeleteFunc(slices.Clone(f.data), func(e entry) bool {
+			return e.endTime().Before(s.since) && !bases[e.guid]
+		})
 		b := &builder{reader: r, scope: s}
 		if err := b.scan(ctx, f, stemAt(s.since), afterAll); err != nil {
 			return nil, err
@@ -123,11 +125,12 @@ func (r *reader) addTerms(ctx context.Context, o *outline, since time.Time) (err
 	return err
 }
 
-// unlistedFor is how long a database is known to have been absent or closed in a term whose document lacks it. Release 0.3.0 left
-// out one that had not opened by then.
+// unlistedFor is how long a database is known to have been absent or closed in a term whose document lacks it. Release
+// 0.3.0 left out one that had not opened by then.
 const unlistedFor = 30 * time.Second
 
-// postpone moves the start of a term that began without the database, such as one that was dropped or swapped out just before.
+// postpone moves the start of a term that began without the database, such as one that was dropped or
+// swapped out just before.
 // A primary dates its term back, and none of its backups would ever confirm the last ones of that database.
 func (r *reader) postpone(ctx context.Context, o *outline, t *chain.Term) error {
 	var doubted []string
@@ -281,7 +284,12 @@ func (b *builder) add(ctx context.Context, e entry) error {
 	if read && !unusual && b.models[w] == nil {
 		b.models[w] = manifest
 	}
-	p := piece{first: e, last: e, bytes: e.bytes, plain: e.kind() == chain.Log && !unusual && !e.has(flagDamaged) && b.follows(&e)}
+	p := piece{
+		first: e,
+		last:  e,
+		bytes: e.bytes,
+		plain: e.kind() == chain.Log && !unusual && !e.has(flagDamaged) && b.follows(&e),
+	}
 	b.previous = e
 	switch {
 	case p.plain && b.runs && b.extend(&e):
@@ -298,8 +306,8 @@ func (b *builder) add(ctx context.Context, e entry) error {
 	return nil
 }
 
-// follows reports whether a log continues the last one, with the same writer and clock. Any other log stays a piece of its
-// own, because the clock can have gone back within it.
+// follows reports whether a log continues the last one, with the same writer and clock. Any other log stays a piece of
+// its own, because the clock can have gone back within it.
 func (b *builder) follows(e *entry) bool {
 	if b.run < 0 {
 		return false
@@ -313,7 +321,9 @@ func (b *builder) follows(e *entry) bool {
 // extend adds a log that follows the last run to it, unless a day or a line ends between them.
 func (b *builder) extend(e *entry) bool {
 	p := &b.pieces[b.run]
-	if l := &p.last; !p.plain || !strings.HasPrefix(e.stem, l.stem[:len("20060102")]) || cutBetween(b.cuts, l.last, e.last) {
+	if l := &p.last; !p.plain ||
+		!strings.HasPrefix(e.stem, l.stem[:len("20060102")]) ||
+		cutBetween(b.cuts, l.last, e.last) {
 		return false
 	}
 	p.last = *e

@@ -16,8 +16,12 @@ func TestPlan_UsesTheLastBackupOfADatabaseThatTheNextPrimaryLacks(t *testing.T) 
 	}{
 		"it lacks it":           {term: chain.Term{Run: "r"}, late: 5 * time.Second, want: "f1 l1"},
 		"it can have opened it": {term: chain.Term{Run: "r"}, late: time.Minute, want: "f1"},
-		"it has it closed":      {term: chain.Term{Run: "r", Databases: []chain.TermDatabase{{Database: "orders"}}}, late: 5 * time.Second, want: "f1"},
-		"a later one says so":   {term: chain.Term{}, late: 5 * time.Second, want: "f1"},
+		"it has it closed": {
+			term: chain.Term{Run: "r", Databases: []chain.TermDatabase{{Database: "orders"}}},
+			late: 5 * time.Second,
+			want: "f1",
+		},
+		"a later one says so": {term: chain.Term{}, late: 5 * time.Second, want: "f1"},
 	} {
 		f := empty(t)
 		for _, s := range []chain.Set{set("f1", "orders", "a", 1, 1, 1), set("l1", "orders", "a", 2, 1, 2)} {

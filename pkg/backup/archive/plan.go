@@ -56,9 +56,9 @@ func (e *PlanError) Unwrap() []error {
 	return all
 }
 
-// Plan finds the steps that restore a database. It sends two requests for each step and a few more. Only if the newest backups
-// before the moment do not lead there, or a forced failover follows it or can have returned to an earlier history,
-// it lists the database's whole history.
+// Plan finds the steps that restore a database. It sends two requests for each step and a few more. Only if the newest
+// backups before the moment do not lead there, or a forced failover follows it or can have returned to an earlier
+// history, it lists the database's whole history.
 // If there is no way, the error is a [*PlanError].
 func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 	r := a.reader()
@@ -121,8 +121,12 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 		if best.failure != nil && other.failure != nil {
 			best.failure.Nearer(other.failure)
 		}
-		if one, two := best.database.Server, other.database.Server; one != "" && two != "" && one != two && other.failure == nil {
-			return best, fmt.Errorf("cannot restore %s: %s and %s each had a database of that name outside the group", req.Database, one, two)
+		if one, two := best.database.Server, other.database.Server; one != "" &&
+			two != "" &&
+			one != two &&
+			other.failure == nil {
+			return best, fmt.Errorf("cannot restore %s: %s and %s each had a database of that name outside the group",
+				req.Database, one, two)
 		}
 	}
 	return best, nil
@@ -180,7 +184,9 @@ func startBefore(data []entry, at time.Time) time.Time {
 
 // search plans on the whole history of a family, and then reads the part that the plan uses.
 func (r *reader) search(ctx context.Context, folder string, folders []string, req Request) (*attempt, error) {
-	family, err := r.withData(ctx, slices.DeleteFunc(slices.Clone(folders), func(f string) bool { return familyOf(f) != familyOf(folder) })...)
+	family, err := r.withData(ctx, slices.DeleteFunc(slices.Clone(folders), func(f string) bool {
+		return familyOf(f) != familyOf(folder)
+	})...)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +201,11 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 		}
 		whole := o.attempt(folder, req)
 		// A moment after the last log, as of each idle database, is the one answer that no older backup changes.
-		if !horizon.IsZero() && (whole == nil || whole.succeeded() || whole.failure.Reason != chain.TooLate || whole.failure.Before.Before(horizon)) {
+		if !horizon.IsZero() &&
+			(whole == nil ||
+				whole.succeeded() ||
+				whole.failure.Reason != chain.TooLate ||
+				whole.failure.Before.Before(horizon)) {
 			horizon = time.Time{}
 			continue
 		}
@@ -266,8 +276,15 @@ func (o *outline) attempt(folder string, req Request) *attempt {
 	return try
 }
 
-// planIn plans on single sets. It reads and verifies the steps, and plans again with what they show, until all were read.
-func (r *reader) planIn(ctx context.Context, family []folderData, s scope, folder string, req Request) (*attempt, error) {
+// planIn plans on single sets. It reads and verifies the steps, and plans again with what they show,
+// until all were read.
+func (r *reader) planIn(
+	ctx context.Context,
+	family []folderData,
+	s scope,
+	folder string,
+	req Request,
+) (*attempt, error) {
 	o, err := r.outline(ctx, family, s)
 	if err != nil {
 		return nil, err

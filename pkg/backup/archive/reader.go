@@ -37,8 +37,12 @@ type reader struct {
 
 func (a *Archive) reader() *reader {
 	return &reader{
-		Archive: a, problems: map[string]*Problem{}, foreign: map[string]*Problem{}, manifests: map[string]*chain.Set{},
-		documents: map[string]chain.Term{}, termsTurn: make(chan struct{}, 1),
+		Archive:   a,
+		problems:  map[string]*Problem{},
+		foreign:   map[string]*Problem{},
+		manifests: map[string]*chain.Set{},
+		documents: map[string]chain.Term{},
+		termsTurn: make(chan struct{}, 1),
 	}
 }
 
@@ -86,7 +90,9 @@ func (r *reader) remember(key string, s *chain.Set) {
 func (r *reader) forget(folders []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.manifests, func(key string, _ *chain.Set) bool { return slices.Contains(folders, r.FolderOf(r.Key(key))) })
+	maps.DeleteFunc(r.manifests, func(key string, _ *chain.Set) bool {
+		return slices.Contains(folders, r.FolderOf(r.Key(key)))
+	})
 }
 
 // manifest reads a manifest once. It returns nil for one that cannot be used.

@@ -15,8 +15,8 @@ const (
 	mostOlderLogs = 250_000
 )
 
-// horizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of older logs
-// from the first page. A family with several names is listed whole, so that each name shows.
+// horizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of
+// older logs from the first page. A family with several names is listed whole, so that each name shows.
 func (r *reader) horizon(ctx context.Context, family []folderData, families int) (time.Time, error) {
 	data := family[0].data
 	if len(family) > 1 || len(data) == 0 {
@@ -33,7 +33,9 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 		}
 		ends = append(ends, e.endTime())
 		if len(ends) == firstPage {
-			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(ends[0]).Seconds(); pages*firstPage*float64(families) > mostOlderLogs {
+			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(
+				ends[0],
+			).Seconds(); pages*firstPage*float64(families) > mostOlderLogs {
 				return since, nil
 			}
 			break
@@ -42,8 +44,8 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 	return time.Time{}, nil
 }
 
-// outlineFrom is a checked outline that is right about the moments from a horizon on. It begins a day earlier, because what a
-// forced failover has lost shows only against the backups before it.
+// outlineFrom is a checked outline that is right about the moments from a horizon on. It begins a day earlier, because
+// what a forced failover has lost shows only against the backups before it.
 func (r *reader) outlineFrom(ctx context.Context, family []folderData, horizon time.Time) (*outline, error) {
 	s := scope{runs: true, checked: true}
 	if !horizon.IsZero() {

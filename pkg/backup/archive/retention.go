@@ -19,13 +19,14 @@ type Retention struct {
 	Now time.Time
 	// Days is for how long every moment stays restorable.
 	Days int
-	// Waiting is the age of the oldest backup that the caller has yet to store. Its parts and its file stay, even after a long outage.
+	// Waiting is the age of the oldest backup that the caller has yet to store. Its parts and its file
+	// stay, even after a long outage.
 	Waiting time.Duration
-	// Gone reports whether a database is proven gone: every replica answers, none has that name and family in any state, and
-	// it is not excluded. All others keep their newest chain. Nil means that none is gone.
+	// Gone reports whether a database is proven gone: every replica answers, none has that name and family in any
+	// state, and it is not excluded. All others keep their newest chain. Nil means that none is gone.
 	Gone func(Database) bool
-	// Confirm is called after each listing and before its deletions. Its error ends the run. It must prove that the caller is
-	// still the primary.
+	// Confirm is called after each listing and before its deletions. Its error ends the run. It must prove that the
+	// caller is still the primary.
 	Confirm func(context.Context) error
 }
 
@@ -40,11 +41,14 @@ type Pruned struct {
 	Problems []*Problem
 }
 
-// Prune deletes what no restore within the retention and no named backup needs (B10), files that have had no manifest for a day,
-// and uploads that have rested as long. A refused delete is a note. After an error, the result says what was done until then.
+// Prune deletes what no restore within the retention and no named backup needs (B10), files that have had
+// no manifest for a day, and uploads that have rested as long. A refused delete is a note. After an
+// error, the result says what was done until then.
 func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 	if policy.Days < 1 || policy.Now.IsZero() || policy.Confirm == nil {
-		return Pruned{}, errors.New("cannot apply retention: it needs the time, at least one day and a proof of authority")
+		return Pruned{}, errors.New(
+			"cannot apply retention: it needs the time, at least one day and a proof of authority",
+		)
 	}
 	p := &pruner{Retention: policy, from: policy.Now.Add(-time.Duration(policy.Days) * day)}
 	p.oldest = p.from
@@ -98,7 +102,8 @@ func (p *pruner) prune(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// pruneNames deletes the names whose date has passed, and notes what the others need. One that cannot be read may need anything.
+// pruneNames deletes the names whose date has passed, and notes what the others need. One that cannot be
+// read may need anything.
 func (p *pruner) pruneNames(ctx context.Context) error {
 	names, err := p.Names(ctx)
 	if err != nil {
@@ -109,7 +114,10 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 	for _, name := range names {
 		switch n, err := p.readNamed(ctx, name); {
 		case err != nil:
-			return errors.Join(fmt.Errorf("all backups stay until backup %s can be read or is released: %w", name, err), d.finish(&p.done))
+			return errors.Join(
+				fmt.Errorf("all backups stay until backup %s can be read or is released: %w", name, err),
+				d.finish(&p.done),
+			)
 		case n.KeepUntil.Before(p.Now):
 			d.delete("", store.Object{Key: namedKey(name)})
 		default:
@@ -135,7 +143,8 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	}
 	if doubt != nil {
 		p.oldest = time.Time{}
-		p.done.Notes = append(p.done.Notes, fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), doubt))
+		p.done.Notes = append(p.done.Notes,
+			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), doubt))
 		return nil
 	}
 	for _, why := range kept.Held {
@@ -162,8 +171,8 @@ func (p *pruner) existing(o *outline) (names []string) {
 	return names
 }
 
-// doubt returns a reason to delete nothing of a family: a full or differential set that stays has no usable manifest, or the
-// family has objects that this release does not understand.
+// doubt returns a reason to delete nothing of a family: a full or differential set that stays has no usable manifest,
+// or the family has objects that this release does not understand.
 func (p *pruner) doubt(ctx context.Context, o *outline, kept chain.Kept, folders []string) (*Problem, error) {
 	var unusable string
 	for i := range o.pieces {
@@ -194,7 +203,8 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 			continue
 		}
 		known, seen = true, append(seen, c)
-		held = held || slices.ContainsFunc(kept.Held, func(u *chain.Unreachable) bool { return u.Database == c.set.Database })
+		held = held ||
+			slices.ContainsFunc(kept.Held, func(u *chain.Unreachable) bool { return u.Database == c.set.Database })
 		if kept.IDs[c.set.ID] {
 			stay = append(stay, c)
 			if end := c.first.endTime(); end.Before(p.oldest) {
@@ -219,14 +229,19 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 		return stays || p.spared[dataPrefix(folder, e.stem)] || d.delete(e.key, objects...)
 	}, func(o store.Object) {
 		spared := p.spared[dataPrefix(folder, stemOfFile(folder, o.Key))]
-		if !incomplete && !spared && !o.Modified.IsZero() && o.Modified.Before(orphaned) && p.lacksManifest(ctx, folder, o) {
+		if !incomplete &&
+			!spared &&
+			!o.Modified.IsZero() &&
+			o.Modified.Before(orphaned) &&
+			p.lacksManifest(ctx, folder, o) {
 			d.delete("", o)
 		}
 	})
 	return errors.Join(err, d.finish(&p.done))
 }
 
-// broken reports whether a set is proven to be of no use. One that the choice has not seen may only have been missing in a listing.
+// broken reports whether a set is proven to be of no use. One that the choice has not seen may only have
+// been missing in a listing.
 func (p *pruner) broken(ctx context.Context, e *entry) bool {
 	s, err := p.readSet(ctx, e)
 	for i := 0; err == nil && i < len(s.Files); i++ {
@@ -235,7 +250,8 @@ func (p *pruner) broken(ctx context.Context, e *entry) bool {
 	return isDamage(err) && store.ReasonOf(err) != store.ReasonArchived
 }
 
-// lacksManifest asks for the manifest of a file by its own prefix, which depends on no order and no paging. A failure proves nothing.
+// lacksManifest asks for the manifest of a file by its own prefix, which depends on no order and no
+// paging. A failure proves nothing.
 func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Object) bool {
 	for _, kind := range []chain.Kind{chain.Log, chain.Full} {
 		for range p.list(ctx, store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}) { //nolint:errcheck // a failure counts like a manifest
@@ -259,9 +275,9 @@ func covers(pieces []*piece, e *entry) bool {
 	})
 }
 
-// pruneServer keeps the copy that was current when the oldest set that stays was taken, and all later ones. A named backup
-// keeps the copy of its time and the next one, which can have its certificates. The last copy with a certificate that
-// is needed stays too.
+// pruneServer keeps the copy that was current when the oldest set that stays was taken, and all later ones. A named
+// backup keeps the copy of its time and the next one, which can have its certificates. The last copy with a certificate
+// that is needed stays too.
 func (p *pruner) pruneServer(ctx context.Context) error {
 	all, err := p.ServerObjects(ctx)
 	if err != nil {

@@ -28,7 +28,9 @@ func TestPrune_KeepsTheWindow(t *testing.T) {
 	}
 	before := f.steps("db0", hour(240))
 	f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
-		if op == storetest.OpDelete && strings.Contains(key, "/data/") && f.key("catalog", strings.Split(key, "_")[1]) != "" {
+		if op == storetest.OpDelete &&
+			strings.Contains(key, "/data/") &&
+			f.key("catalog", strings.Split(key, "_")[1]) != "" {
 			t.Errorf("%s is deleted before its manifest", key)
 		}
 		return nil
@@ -37,7 +39,8 @@ func TestPrune_KeepsTheWindow(t *testing.T) {
 	expect(t, "sets", done.Sets, 35+8)
 	expect(t, "objects", done.Objects, 2*done.Sets+1)
 	expect(t, "the oldest moment", f.steps("db0", hour(240)), before)
-	expect(t, "the server's objects at the full backup", must(f.GetServer(ctx, must(f.ServerAt(ctx, hour(168)))))[0], 100)
+	expect(t, "the server's objects at the full backup",
+		must(f.GetServer(ctx, must(f.ServerAt(ctx, hour(168)))))[0], 100)
 	_, err := f.ServerAt(ctx, hour(99))
 	expect(t, "older ones are gone", errors.Is(err, store.ErrNotFound), true)
 	expect(t, "terms", len(must(f.Terms(ctx, 0))), 5)
@@ -63,8 +66,12 @@ func TestPrune_DeletesNothingWithoutProof(t *testing.T) {
 	for name, spoil := range map[string]func(f fixture){
 		"a log of the oldest moment is gone": func(f fixture) { f.store.Remove(f.key("data", "l0x38")) },
 		"the base's manifest is damaged":     func(f fixture) { f.store.Poke(f.key("catalog", "d0x28"), []byte("{")) },
-		"a name of a later release":          func(f fixture) { f.store.Poke(strings.Split(f.key("catalog", "l0x1"), "/l/")[0]+"/l/day.json", nil) },
-		"deletes are refused":                func(f fixture) { f.store.SetFaults(storetest.Faults{RefuseDeletes: true}) },
+		"a name of a later release": func(f fixture) {
+			f.store.Poke(strings.Split(f.key("catalog", "l0x1"), "/l/")[0]+"/l/day.json", nil)
+		},
+		"deletes are refused": func(f fixture) {
+			f.store.SetFaults(storetest.Faults{RefuseDeletes: true})
+		},
 	} {
 		f := filled(t, 12)
 		spoil(f)
@@ -185,7 +192,9 @@ func TestTimeline_IsTrueInAStoreThatIsUnorderedOrCold(t *testing.T) {
 		t.Errorf("out of order: from %s, %d problems", got, problems)
 	}
 	oldest := f.key("data", "d0x0")
-	if got, problems := from(storetest.Faults{Cold: func(k string) bool { return k == oldest }}); got.Before(hour(168)) || problems != 1 {
+	if got, problems := from(storetest.Faults{
+		Cold: func(k string) bool { return k == oldest },
+	}); got.Before(hour(168)) || problems != 1 {
 		t.Errorf("cold: from %s, %d problems", got, problems)
 	}
 }

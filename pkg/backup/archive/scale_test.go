@@ -69,7 +69,10 @@ func TestScale_RequestsAndMemory(t *testing.T) {
 	}
 	const steps = 2 + 144
 	measure("a plan", 2*steps+10, func() {
-		p := must(a.Plan(ctx, archive.Request{Database: "db0", At: shape.Start.Add(10*day + 12*time.Hour).Add(-time.Minute)}))
+		p := must(a.Plan(ctx, archive.Request{
+			Database: "db0",
+			At:       shape.Start.Add(10*day + 12*time.Hour).Add(-time.Minute),
+		}))
 		expect(t, "steps", len(p.Steps), steps)
 	})
 	measure("a tail", 12, func() { expect(t, "until", must(a.Tail(ctx, archivetest.Database(0))).Until(), end) })

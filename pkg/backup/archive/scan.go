@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// entries lists the logs of a folder, or its other sets, from a stem or a time on. It reports names that it cannot read.
+// entries lists the logs of a folder, or its other sets, from a stem or a time on. It reports names that
+// it cannot read.
 func (r *reader) entries(ctx context.Context, folder string, kind chain.Kind, from string) iter.Seq2[entry, error] {
 	q := store.Query{Prefix: kindFolder(folder, kind)}
 	if from != "" {
@@ -115,8 +116,8 @@ const afterAll = "~"
 
 var errCold = errors.New("it is in an archive tier")
 
-// of is like listed, and returns a [*Problem] for an object in an archive tier. Only a request tells whether one was made readable
-// again. To save requests, logs share the answer for the data backup before them.
+// of is like listed, and returns a [*Problem] for an object in an archive tier. Only a request tells whether one was
+// made readable again. To save requests, logs share the answer for the data backup before them.
 func (f *files) of(stem string) ([]store.Object, error) {
 	found, err := f.listed(stem)
 	for _, o := range found {

@@ -23,10 +23,15 @@ type ServerObject struct {
 // PutServer stores the server's objects as of a time. It can be repeated with the same data.
 func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (ServerObject, error) {
 	if len(data) > maxServerBytes {
-		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d", len(data), maxServerBytes)
+		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d",
+			len(data), maxServerBytes)
 	}
 	key := serverFolder + formatTime(at) + serverKeyEnding(data)
-	return ServerObject{Key: key, Time: at.UTC().Truncate(time.Millisecond), Bytes: int64(len(data))}, a.putOnce(ctx, key, data)
+	return ServerObject{
+		Key:   key,
+		Time:  at.UTC().Truncate(time.Millisecond),
+		Bytes: int64(len(data)),
+	}, a.putOnce(ctx, key, data)
 }
 
 func serverKeyEnding(data []byte) string { return "_" + digest(string(data), 8) + ".json" }
@@ -58,7 +63,8 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 		}
 	}
 	return ServerObject{}, &store.Error{
-		Reason: store.ReasonNotFound, Message: fmt.Sprintf("archive %s has no logins, jobs or certificates of that time", a.info.ID),
+		Reason:  store.ReasonNotFound,
+		Message: fmt.Sprintf("archive %s has no logins, jobs or certificates of that time", a.info.ID),
 	}
 }
 

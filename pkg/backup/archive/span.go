@@ -8,21 +8,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// Span is the newest stretch of a database's history in which every moment can be restored. It is zero if there is none.
+// Span is the newest stretch of a database's history in which every moment can be restored. It is zero if
+// there is none.
 type Span struct {
 	From, Until time.Time
 	// last is the log that ends it, if one does.
 	last entry
 }
 
-// Span lists the whole history of a database, as [Archive.Timeline] does. It leaves out the sets of the damaged objects.
+// Span lists the whole history of a database, as [Archive.Timeline] does. It leaves out the sets of the
+// damaged objects.
 func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (span Span, _ error) {
 	folders, err := a.folders(ctx, setsFolder)
 	if err != nil {
 		return span, err
 	}
 	own := d.Folder()
-	o, err := a.withoutSets(damaged).reader().whole(ctx, slices.DeleteFunc(folders, func(f string) bool { return familyOf(f) != familyOf(own) }))
+	o, err := a.withoutSets(damaged).reader().whole(ctx, slices.DeleteFunc(folders, func(f string) bool {
+		return familyOf(f) != familyOf(own)
+	}))
 	if err != nil {
 		return span, err
 	}

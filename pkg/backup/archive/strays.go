@@ -13,8 +13,8 @@ import (
 
 // Stray is a backup file without a manifest. Its upload can have ended a moment ago.
 //
-// The set that adopts it must have its ID, End and Epoch, which the file's header does not all give. The set's other members
-// about the term must stay zero unless the epoch is the adopter's own.
+// The set that adopts it must have its ID, End and Epoch, which the file's header does not all give. The set's other
+// members about the term must stay zero unless the epoch is the adopter's own.
 type Stray struct {
 	// Key is relative to the archive.
 	Key      string
@@ -36,7 +36,9 @@ func parseStem(stem string) (Stray, bool) {
 // Strays lists a database's files without a manifest whose backups ended since a time.
 func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (strays []Stray, err error) {
 	folder := d.Folder()
-	err = a.reader().pairs(ctx, folder, stemAt(since), func(entry, []store.Object) bool { return true }, func(o store.Object) {
+	err = a.reader().pairs(ctx, folder, stemAt(since), func(entry, []store.Object) bool {
+		return true
+	}, func(o store.Object) {
 		s, _ := parseStem(stemOfFile(folder, o.Key))
 		s.Key = o.Key
 		s.Bytes = o.Size
@@ -46,16 +48,23 @@ func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (stra
 	return strays, err
 }
 
-// pairs visits the manifests of a folder from a time on, each with its objects, and the objects without a manifest, until
-// visit returns false.
-func (r *reader) pairs(ctx context.Context, folder, from string, visit func(entry, []store.Object) bool, stray func(store.Object)) error {
+// pairs visits the manifests of a folder from a time on, each with its objects, and the objects without a manifest,
+// until visit returns false.
+func (r *reader) pairs(
+	ctx context.Context,
+	folder, from string,
+	visit func(entry, []store.Object) bool,
+	stray func(store.Object),
+) error {
 	data, err := r.dataEntries(ctx, folder)
 	if err != nil {
 		return err
 	}
 	objects := r.files(ctx, folder, from, stray)
 	defer objects.stop()
-	for e, err := range r.merged(ctx, folder, slices.DeleteFunc(data, func(e entry) bool { return e.stem < from }), from) {
+	for e, err := range r.merged(ctx, folder, slices.DeleteFunc(data, func(e entry) bool {
+		return e.stem < from
+	}), from) {
 		if err != nil {
 			return err
 		}
@@ -86,8 +95,8 @@ type Intruder struct {
 	Time  time.Time
 }
 
-// Intruder looks for a term document or a set of another run, in the writer's epoch or a later one (B2). It returns nil if
-// there is none. A successor looks the same, so the writer must still have its authority after the call.
+// Intruder looks for a term document or a set of another run, in the writer's epoch or a later one (B2). It returns nil
+// if there is none. A successor looks the same, so the writer must still have its authority after the call.
 func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 	r := a.reader()
 	foreign := func(run string, epoch int64, at time.Time) bool {

@@ -9,11 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// Tail is the end of one database's history: what the backup loop needs to continue it. A manager reads it again after each
-// promotion, and while it waits for another replica's files. It is not safe for concurrent use.
+// Tail is the end of one database's history: what the backup loop needs to continue it. A manager reads it again after
+// each promotion, and while it waits for another replica's files. It is not safe for concurrent use.
 type Tail struct {
-	// Full, Differential and Log are the newest usable sets of their kind, or nil. Full can be copy-only. Log is nil also if
-	// it is older than the other two.
+	// Full, Differential and Log are the newest usable sets of their kind, or nil. Full can be copy-only. Log is nil
+	// also if it is older than the other two.
 	Full, Differential, Log *chain.Set
 	// From is the finish of the oldest full backup, or zero.
 	From time.Time
@@ -30,8 +30,8 @@ type Tail struct {
 // tailSets is how many sets of each sort a Tail remembers.
 const tailSets = 16
 
-// Tail reads the end of a database's history with about ten requests, whatever its length. A database without backups has an
-// empty one. So has one that was renamed, which therefore gets a full backup under its new name.
+// Tail reads the end of a database's history with about ten requests, whatever its length. A database without backups
+// has an empty one. So has one that was renamed, which therefore gets a full backup under its new name.
 func (a *Archive) Tail(ctx context.Context, d Database) (*Tail, error) {
 	r := a.reader()
 	own, err := r.withData(ctx, d.Folder())
@@ -85,7 +85,9 @@ func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error
 			break
 		}
 	}
-	if i := slices.IndexFunc(data, func(e entry) bool { return e.kind() == chain.Full && !e.has(flagDamaged) }); i >= 0 {
+	if i := slices.IndexFunc(data, func(e entry) bool {
+		return e.kind() == chain.Full && !e.has(flagDamaged)
+	}); i >= 0 {
 		t.From = data[i].finishTime()
 	}
 	for _, e := range slices.Backward(data) {
@@ -98,8 +100,8 @@ func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error
 	return err
 }
 
-// HasBase reports whether a differential on the full backup with that GUID can be restored from this archive. If not, a full
-// backup must be taken.
+// HasBase reports whether a differential on the full backup with that GUID can be restored from this archive. If not, a
+// full backup must be taken.
 func (t *Tail) HasBase(guid string) bool { return t.bases[tag(guid)] }
 
 // Until is the latest moment that can be restored, or zero.
@@ -108,7 +110,11 @@ func (t *Tail) Until() time.Time { return t.until }
 // Add records a set that was written to the archive. Sets can come in any order.
 func (t *Tail) Add(s chain.Set) {
 	s = normal(s)
-	newest := map[chain.Kind]**chain.Set{chain.Full: &t.Full, chain.Differential: &t.Differential, chain.Log: &t.Log}[s.Kind]
+	newest := map[chain.Kind]**chain.Set{
+		chain.Full:         &t.Full,
+		chain.Differential: &t.Differential,
+		chain.Log:          &t.Log,
+	}[s.Kind]
 	if newest == nil || (s.Damaged && s.Kind != chain.Log) {
 		return
 	}
@@ -164,8 +170,8 @@ func (t *Tail) holeBefore(log chain.Set) *chain.Hole {
 	return chain.Continues(chain.Archive{Sets: t.reached, Terms: t.terms}, log)
 }
 
-// Hole returns why the newest logs cannot be restored, or nil if they can (B3). A differential or full backup closes it, and
-// so does the missing log.
+// Hole returns why the newest logs cannot be restored, or nil if they can (B3). A differential or full backup closes
+// it, and so does the missing log.
 func (t *Tail) Hole() *chain.Hole {
 	for _, log := range t.loose {
 		if len(t.reached) == 0 || byAge(log, t.reached[len(t.reached)-1]) > 0 {

@@ -19,13 +19,16 @@ const maxTermBytes = 16 << 20
 // It first writes those of t.Earlier whose epochs have none.
 func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 	if t.Epoch <= 0 || t.Since.IsZero() || t.PreviousEpoch >= t.Epoch {
-		return fmt.Errorf("cannot record epoch %d after epoch %d: it must be higher and have a start time", t.Epoch, t.PreviousEpoch)
+		return fmt.Errorf("cannot record epoch %d after epoch %d: it must be higher and have a start time",
+			t.Epoch, t.PreviousEpoch)
 	}
 	r := a.reader()
 	for _, earlier := range t.Earlier {
 		names, err := r.termNames(ctx)
 		// A term before the archive's first one connects nothing.
-		if len(names) > 0 && names[0].epoch < earlier.Epoch && !slices.ContainsFunc(names, func(n termName) bool { return n.epoch == earlier.Epoch }) {
+		if len(names) > 0 &&
+			names[0].epoch < earlier.Epoch &&
+			!slices.ContainsFunc(names, func(n termName) bool { return n.epoch == earlier.Epoch }) {
 			err = a.PutTerm(ctx, earlier)
 		}
 		if err != nil {
@@ -35,7 +38,9 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 	t.FormatVersion = FormatVersion
 	t.Since = t.Since.UTC().Truncate(time.Millisecond)
 	t.Earlier = nil
-	name := fmt.Sprintf("%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tag(t.Run), digest(fmt.Sprint(t), 8))
+	name := fmt.Sprintf(
+		"%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tag(t.Run), digest(fmt.Sprint(t), 8),
+	)
 	return putJSON(ctx, a, name, maxTermBytes, t)
 }
 
@@ -100,8 +105,8 @@ func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
 	return t, nil
 }
 
-// Terms returns the term documents from an epoch on, in the order of their epochs. Of a damaged one, only Epoch and Since
-// are set.
+// Terms returns the term documents from an epoch on, in the order of their epochs. Of a damaged one, only
+// Epoch and Since are set.
 func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, err error) {
 	r := a.reader()
 	names, err := r.termNames(ctx)
@@ -144,8 +149,8 @@ func (r *reader) forcedAfter(ctx context.Context, at time.Time) (bool, error) {
 	return false, err
 }
 
-// termsFor returns the terms after an epoch with one family's databases, and tags for forks. Documents are read up to the first
-// term after newest. Later ones matter only by their start.
+// termsFor returns the terms after an epoch with one family's databases, and tags for forks. Documents are read up to
+// the first term after newest. Later ones matter only by their start.
 func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int64) (terms []chain.Term, err error) {
 	names, err := r.termNames(ctx)
 	if err != nil {

@@ -37,8 +37,9 @@ func (r *reader) whole(ctx context.Context, folders []string) (*outline, error) 
 	return r.outlineFrom(ctx, family, time.Time{})
 }
 
-// Timeline says to which times each database can be restored, and which objects cannot be used. A set whose object is missing
-// or has another size shows as a hole. It takes two requests for 1,000 sets, and leaves out the older part of a large archive.
+// Timeline says to which times each database can be restored, and which objects cannot be used. A set
+// whose object is missing or has another size shows as a hole. It takes two requests for 1,000 sets, and
+// leaves out the older part of a large archive.
 // It reads few manifests, so a damaged one may show only in [Archive.Plan].
 func (a *Archive) Timeline(ctx context.Context) (backup.Timeline, []*Problem, error) {
 	return a.reader().timeline(ctx, "", false)
@@ -63,7 +64,10 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(min(parallel, 1+len(all)/familiesPerListing))
 	for i, family := range all {
-		if name == "" || slices.ContainsFunc(family, func(folder string) bool { return strings.HasPrefix(folder, namePrefix(name)) }) {
+		if name == "" ||
+			slices.ContainsFunc(family, func(folder string) bool {
+				return strings.HasPrefix(folder, namePrefix(name))
+			}) {
 			g.Go(func() (err error) {
 				found[i], err = r.timelines(ctx, family, len(all), whole)
 				return err
@@ -86,7 +90,12 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 }
 
 // timelines reads the folders of one of so many families.
-func (r *reader) timelines(ctx context.Context, folders []string, families int, whole bool) ([]backup.DatabaseTimeline, error) {
+func (r *reader) timelines(
+	ctx context.Context,
+	folders []string,
+	families int,
+	whole bool,
+) ([]backup.DatabaseTimeline, error) {
 	defer r.forget(folders)
 	family, err := r.withData(ctx, folders...)
 	var horizon time.Time
@@ -107,7 +116,12 @@ func (r *reader) timelines(ctx context.Context, folders []string, families int, 
 	return all, err
 }
 
-func (r *reader) timelineOf(ctx context.Context, o *outline, folder string, horizon time.Time) (backup.DatabaseTimeline, error) {
+func (r *reader) timelineOf(
+	ctx context.Context,
+	o *outline,
+	folder string,
+	horizon time.Time,
+) (backup.DatabaseTimeline, error) {
 	d := backup.DatabaseTimeline{ListedFrom: horizon}
 	var full *entry
 	for i := range o.pieces {

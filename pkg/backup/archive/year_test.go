@@ -21,8 +21,8 @@ import (
 
 const tenants = 800
 
-// generated shows a store with db0 as one with 800 folders. Each of copies has the backups of db0 under its own name, and the
-// others are empty.
+// generated shows a store with db0 as one with 800 folders. Each of copies has the backups of db0 under its own name,
+// and the others are empty.
 type generated struct {
 	store.Store
 	copies  map[string]archive.Database
@@ -36,7 +36,14 @@ var (
 
 func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, generated) {
 	m := storetest.New()
-	shape := archivetest.Shape{ID: "demo-abc123", Start: start, Days: days, Databases: 1, LogInterval: interval, FailoverEvery: 500}
+	shape := archivetest.Shape{
+		ID:            "demo-abc123",
+		Start:         start,
+		Days:          days,
+		Databases:     1,
+		LogInterval:   interval,
+		FailoverEvery: 500,
+	}
 	must(archivetest.Fill(t.Context(), m, shape, 1))
 	g := generated{Store: m, copies: map[string]archive.Database{}}
 	for i := range tenants {
@@ -66,7 +73,9 @@ func (g generated) Stat(ctx context.Context, key string) (store.Object, error) {
 func (g generated) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
 	key, folder := g.source(key)
 	data, err := g.Store.Get(ctx, key, limit)
-	text := strings.NewReplacer(originalFolder, folder, original.Family, g.copies[folder].Family, original.Name, g.copies[folder].Name).Replace(string(data))
+	text := strings.NewReplacer(
+		originalFolder, folder, original.Family, g.copies[folder].Family, original.Name, g.copies[folder].Name,
+	).Replace(string(data))
 	return []byte(text), err
 }
 
@@ -102,7 +111,10 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 		l, _, err := a.Listing(ctx, database)
 		check(err)
 		d := l.Databases[databases-1]
-		if len(l.Databases) != databases || !d.ListedFrom.Equal(from) || len(d.Windows) != len(ends) || (!from.IsZero() && !d.Windows[0].From.Equal(from)) {
+		if len(l.Databases) != databases ||
+			!d.ListedFrom.Equal(from) ||
+			len(d.Windows) != len(ends) ||
+			(!from.IsZero() && !d.Windows[0].From.Equal(from)) {
 			t.Fatalf("%+v", l)
 		}
 		for i, end := range ends {
@@ -123,7 +135,8 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 	timeline, problems, err := f.TimelineOf(ctx, "db0")
 	check(err)
 	expect(t, "problems", len(problems), 2)
-	expect(t, "the window begins with the next full backup", timeline.Databases[0].Windows[0].From.After(hour(49*24)), true)
+	expect(t, "the window begins with the next full backup",
+		timeline.Databases[0].Windows[0].From.After(hour(49*24)), true)
 	for _, key := range f.store.Keys() {
 		if strings.Contains(key, "/data/") && !strings.Contains(key, "/202611/") {
 			f.store.Remove(key)
@@ -155,7 +168,10 @@ func TestWorkload_RequestsAfterAYear(t *testing.T) {
 			}
 			measure("the list", func() {
 				l, problems, err := f.Listing(ctx, "")
-				if err != nil || len(problems) > 0 || len(l.Databases) != tenants || !l.Databases[tenants-1].Windows[0].Until.Equal(end) {
+				if err != nil ||
+					len(problems) > 0 ||
+					len(l.Databases) != tenants ||
+					!l.Databases[tenants-1].Windows[0].Until.Equal(end) {
 					t.Fatal(len(l.Databases), problems, err)
 				}
 			})

@@ -24,8 +24,8 @@ func (h *Hole) String() string {
 	return fmt.Sprintf("%s after %s", h.Reason.Cause(), humanize.Exact(h.From))
 }
 
-// Continues returns nil if a new log can be restored after one of the sets in restorable. The newest few sets that are known
-// to be restorable are enough, with the terms since the oldest of them.
+// Continues returns nil if a new log can be restored after one of the sets in restorable. The newest few sets that are
+// known to be restorable are enough, with the terms since the oldest of them.
 func Continues(restorable Archive, next Set) *Hole {
 	n := len(restorable.Sets)
 	h := newHistory(Archive{Sets: append(restorable.Sets[:n:n], next), Terms: restorable.Terms}, []string{next.ID})

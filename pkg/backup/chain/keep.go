@@ -10,12 +10,13 @@ import (
 type Kept struct {
 	// IDs has the sets to keep.
 	IDs map[string]bool
-	// Held has an error for each database that keeps all its sets, because the restore that proves the others unneeded fails.
+	// Held has an error for each database that keeps all its sets, because the restore that proves the
+	// others unneeded fails.
 	Held []*Unreachable
 }
 
-// Keep chooses the sets that are needed for every restore to a moment since from (B10). The databases named in existing also
-// keep their newest chain, however old it is.
+// Keep chooses the sets that are needed for every restore to a moment since from (B10). The databases named in existing
+// also keep their newest chain, however old it is.
 func Keep(a Archive, existing []string, from time.Time) Kept {
 	h := newHistory(a, nil)
 	from = from.Truncate(tick)
@@ -78,7 +79,9 @@ func (k *Kept) add(h *history, r route) {
 
 func (k *Kept) keepRoute(h *history, database string, at time.Time) *Unreachable {
 	r, why := h.find(database, at)
-	if why != "" && !at.IsZero() && !slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database && s.Kind == Log }) {
+	if why != "" &&
+		!at.IsZero() &&
+		!slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database && s.Kind == Log }) {
 		// A database without any log backup, such as model, is restorable at single moments in any recovery model.
 		if before := h.unreachable(database, at, why).Before; !before.IsZero() {
 			r, why = h.find(database, before)
@@ -118,8 +121,8 @@ func (k *Kept) keepBases(h *history) {
 	}
 }
 
-// keepEvidence keeps one set for each term and fork between the kept sets. Its term document can be lost, and without either
-// the kept sets lose their line.
+// keepEvidence keeps one set for each term and fork between the kept sets. Its term document can be lost, and without
+// either the kept sets lose their line.
 func (k *Kept) keepEvidence(a Archive) {
 	type evidence struct {
 		branch

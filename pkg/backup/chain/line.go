@@ -15,8 +15,8 @@ type history struct {
 	fulls  map[string]*Set
 	terms  map[int64]*term
 	epochs []int64 // of terms, ascending
-	// births has the forks that a failover began. A fork that a restore began has no parent here: neither the moment of the
-	// restore nor the branch that it took is known, so its line starts with its own full or differential backup.
+	// births has the forks that a failover began. A fork that a restore began has no parent here: neither the moment of
+	// the restore nor the branch that it took is known, so its line starts with its own full or differential backup.
 	births map[string]birth
 	// returns are the forced failovers that went back to an earlier history, the oldest first.
 	returns []*historyReturn
@@ -58,8 +58,12 @@ func branchOf(s *Set) branch { return branch{epoch: s.Epoch, fork: s.LastFork} }
 
 func newHistory(a Archive, refused []string) *history {
 	h := &history{
-		fulls: map[string]*Set{}, terms: map[int64]*term{}, births: map[string]birth{}, lines: map[branch]*line{},
-		zones: map[string]*time.Location{}, quiet: map[*Set]bool{},
+		fulls:  map[string]*Set{},
+		terms:  map[int64]*term{},
+		births: map[string]birth{},
+		lines:  map[branch]*line{},
+		zones:  map[string]*time.Location{},
+		quiet:  map[*Set]bool{},
 	}
 	for _, t := range a.Terms {
 		h.addDocument(t)
@@ -87,7 +91,12 @@ func newHistory(a Archive, refused []string) *history {
 }
 
 func byAge(a, b *Set) int {
-	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), a.Reach().Compare(b.Reach()), a.LastLSN.Compare(b.LastLSN), cmp.Compare(a.ID, b.ID))
+	return cmp.Or(
+		cmp.Compare(a.Epoch, b.Epoch),
+		a.Reach().Compare(b.Reach()),
+		a.LastLSN.Compare(b.LastLSN),
+		cmp.Compare(a.ID, b.ID),
+	)
 }
 
 func (h *history) addDocument(doc Term) {
@@ -260,8 +269,8 @@ func (h *history) termsOf(epoch int64, forks map[string]LSN) map[int64]LSN {
 	}
 }
 
-// related reports whether a fork is among others or has left one of them. A forced failover can go back beyond the start of
-// the term before it, whose start still bounds the older ones.
+// related reports whether a fork is among others or has left one of them. A forced failover can go back beyond the
+// start of the term before it, whose start still bounds the older ones.
 func (h *history) related(fork string, others map[string]LSN) bool {
 	for range len(h.births) + 1 {
 		if _, ok := others[fork]; ok {
@@ -282,8 +291,8 @@ func (h *history) on(l *line, s *Set) bool {
 		(h.without.terms || (termReached && !block.Less(s.LastLSN.Block())))
 }
 
-// Cuts returns the LSNs at which a line can leave another. Logs that follow each other without a gap, in one term and fork,
-// can be given to this package as one set if their last LSNs are all on the same side of each cut.
+// Cuts returns the LSNs at which a line can leave another. Logs that follow each other without a gap, in one term and
+// fork, can be given to this package as one set if their last LSNs are all on the same side of each cut.
 func Cuts(a Archive) []LSN {
 	h := newHistory(a, nil)
 	var cuts []LSN

@@ -6,7 +6,8 @@ import (
 	"strconv"
 )
 
-// LSN is a log sequence number: an exact decimal of up to 25 digits. The zero value means unknown. In JSON it is a string.
+// LSN is a log sequence number: an exact decimal of up to 25 digits. The zero value means unknown. In
+// JSON it is a string.
 type LSN struct {
 	// file has the first ten digits, and offset the ten of the block and the five of the slot.
 	file, offset uint64

@@ -28,7 +28,8 @@ func seeded(seed int) *chaintest.World {
 func describe(a chain.Archive) string {
 	var b strings.Builder
 	for _, s := range a.Sets {
-		fmt.Fprintf(&b, "%s %s %s %v..%v %s>%s epoch %d start %v end %s base %s\n", s.ID, s.Kind, s.Database, s.FirstLSN, s.LastLSN,
+		fmt.Fprintf(&b, "%s %s %s %v..%v %s>%s epoch %d start %v end %s base %s\n",
+			s.ID, s.Kind, s.Database, s.FirstLSN, s.LastLSN,
 			s.FirstFork, s.LastFork, s.Epoch, s.TermStartLSN, s.End.Format(time.DateTime), s.BaseGUID)
 	}
 	for _, t := range a.Terms {
@@ -67,7 +68,12 @@ func (c *counts) check(w *chaintest.World) error {
 	return nil
 }
 
-func (c *counts) restore(w *chaintest.World, name string, at time.Time, windows []chain.Window) (commits []int, ok bool, err error) {
+func (c *counts) restore(
+	w *chaintest.World,
+	name string,
+	at time.Time,
+	windows []chain.Window,
+) (commits []int, ok bool, err error) {
 	c.moments++
 	r, err := chain.Plan(w.Archive, name, at, nil)
 	gap, _ := errors.AsType[*chain.Unreachable](err)
@@ -147,14 +153,20 @@ func TestModel_FalseGapsAreRare(t *testing.T) {
 		}
 	}
 	t.Logf("%+v", c)
-	// One event in eight is a failover, half of the histories lose objects, and no differential is taken to close a hole.
+	// One event in eight is a failover, half of the histories lose objects, and no differential is taken
+	// to close a hole.
 	if c.falseGaps*100 > 6*c.possible || c.falseGapsUnharmed*100 > 2*c.possible {
-		t.Errorf("%d of %d possible restores were refused, %d of them although nothing was lost", c.falseGaps, c.possible, c.falseGapsUnharmed)
+		t.Errorf("%d of %d possible restores were refused, %d of them although nothing was lost",
+			c.falseGaps, c.possible, c.falseGapsUnharmed)
 	}
 	if c.refused*100 > c.restores {
 		t.Errorf("SQL Server refused %d of %d plans", c.refused, c.restores)
 	}
-	if c.restores < c.moments/2 || c.abandoned == 0 || c.losses == c.abandoned || c.deleted < c.histories || c.afterKeep < c.restores/4 {
+	if c.restores < c.moments/2 ||
+		c.abandoned == 0 ||
+		c.losses == c.abandoned ||
+		c.deleted < c.histories ||
+		c.afterKeep < c.restores/4 {
 		t.Errorf("the model no longer reaches what it is for: %+v", c)
 	}
 }
@@ -180,7 +192,8 @@ func TestModel_CatchesTheRemovalOfEachRule(t *testing.T) {
 				}
 			}
 		}
-		t.Logf("without the rule of %s: %d mixed, %d wrong and %d refused of %d restores", rule, mixed, wrong, refused, restores)
+		t.Logf("without the rule of %s: %d mixed, %d wrong and %d refused of %d restores",
+			rule, mixed, wrong, refused, restores)
 		if mixed+wrong == 0 {
 			t.Errorf("no history is mixed or wrong without the rule of %s", rule)
 		}

@@ -16,19 +16,21 @@ type Position struct {
 type Continuation struct {
 	// Steps are logs and differentials. There are none if nothing is new.
 	Steps []Step
-	// Head is the newest set that the database contains afterward. It can be a log that adds nothing, and is therefore no step.
+	// Head is the newest set that the database contains afterward. It can be a log that adds nothing, and
+	// is therefore no step.
 	Head Set
-	// Newer is the reach of the newest set to which no way leads, or zero. Reason is then MissingLog, or BrokenLine if the
-	// database has commits that are not known to be on that set's line, or NoLogs.
+	// Newer is the reach of the newest set to which no way leads, or zero. Reason is then MissingLog, or BrokenLine if
+	// the database has commits that are not known to be on that set's line, or NoLogs.
 	Newer  time.Time
 	Reason Reason
 }
 
-// NoLogs is the reason of a [Continuation] that cannot reach a full or differential backup of a database without log backups.
+// NoLogs is the reason of a [Continuation] that cannot reach a full or differential backup of a database
+// without log backups.
 const NoLogs Reason = "NoLogs"
 
-// Next continues a database. The archive needs only the sets from the position on, the bases of their differentials, and the terms
-// after the position's. Next avoids the sets whose IDs are in refused.
+// Next continues a database. The archive needs only the sets from the position on, the bases of their differentials,
+// and the terms after the position's. Next avoids the sets whose IDs are in refused.
 func Next(a Archive, from Position, refused []string) Continuation {
 	h := newHistory(a, refused)
 	last := &from.Last
@@ -51,7 +53,11 @@ func Next(a Archive, from Position, refused []string) Continuation {
 	// While the logs continue, the next one brings all that a full or differential backup has, and is much smaller.
 	c := h.toNewest(from, logs, MissingLog)
 	for i := range a.Sets {
-		if s := &a.Sets[i]; s.Kind == Log && (s.Damaged || slices.Contains(refused, s.ID)) && s.Database == last.Database && !h.deposed(s) && follows(s, &c.Head) {
+		if s := &a.Sets[i]; s.Kind == Log &&
+			(s.Damaged || slices.Contains(refused, s.ID)) &&
+			s.Database == last.Database &&
+			!h.deposed(s) &&
+			follows(s, &c.Head) {
 			lost = later(lost, s.Reach())
 		}
 	}
@@ -79,7 +85,8 @@ func follows(s, last *Set) bool {
 	return (s.Kind == Log && last.Kind != Log) || byAge(s, last) > 0
 }
 
-// toNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's line that cannot.
+// toNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's
+// line that cannot.
 func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation {
 	c := Continuation{Head: from.Last}
 	for _, head := range slices.Backward(heads) {
@@ -120,13 +127,15 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 	return steps, end
 }
 
-// bridge returns the newest differential above a position whose base the database was created from, or has passed with its logs.
+// bridge returns the newest differential above a position whose base the database was created from, or
+// has passed with its logs.
 func (h *history) bridge(l *line, position LSN, base string) *Set {
 	for _, s := range slices.Backward(l.data) {
 		if s.Kind != Differential || !position.Less(s.LastLSN) {
 			continue
 		}
-		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base || (full != nil && h.on(l, full) && !position.Less(full.LastLSN)) {
+		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base ||
+			(full != nil && h.on(l, full) && !position.Less(full.LastLSN)) {
 			return s
 		}
 	}

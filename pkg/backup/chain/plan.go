@@ -11,8 +11,8 @@ import (
 // Step is one RESTORE statement.
 type Step struct {
 	Set Set `json:"set"`
-	// StopAt is the value of STOPAT, in the local time of the server that wrote the log, or empty. A step that reaches it
-	// ends the restore. Message 4322 says that the next step is needed.
+	// StopAt is the value of STOPAT, in the local time of the server that wrote the log, or empty. A step that reaches
+	// it ends the restore. Message 4322 says that the next step is needed.
 	StopAt string `json:"stopAt,omitempty"`
 }
 
@@ -131,8 +131,13 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 			}
 			l := h.line(branch{epoch: epoch, fork: s.fork})
 			from := l.survived(epoch, s, head.Database)
-			if point, left := l.forks[head.LastFork]; from.IsZero() && left && point.Less(head.LastLSN) && head.Epoch > 0 && head.Epoch < epoch {
-				from = h.terms[head.Epoch].since // no backup of the surviving line is older, but the fork shows that the head is not on it
+			if point, left := l.forks[head.LastFork]; from.IsZero() &&
+				left &&
+				point.Less(head.LastLSN) &&
+				head.Epoch > 0 &&
+				head.Epoch < epoch {
+				// no backup of the surviving line is older, but the fork shows that the head is not on it
+				from = h.terms[head.Epoch].since
 			}
 			if !from.IsZero() && at.After(from) {
 				hasTail := head.Epoch < epoch || h.bypasses(head, epoch)
@@ -143,13 +148,19 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 	return loss
 }
 
-// leftAt returns the last moment that a forced term is known to share with a head that ends above its start, or zero. It serves
-// when the log backup that shows the origin of the term's fork is lost.
+// leftAt returns the last moment that a forced term is known to share with a head that ends above its start, or zero.
+// It serves when the log backup that shows the origin of the term's fork is lost.
 func (h *history) leftAt(head *Set, epoch int64, began start) (at time.Time) {
 	same := func(s *Set) bool { return s.Database == head.Database && s.Family == head.Family }
 	above := func(s *Set) bool { return began.lsn.Block().Less(s.LastLSN.Block()) }
-	if head.Epoch == 0 || head.Epoch != h.terms[epoch].previous || h.births[began.fork].parent != "" || began.lsn.IsZero() || !above(head) ||
-		!slices.ContainsFunc(h.sets, func(s *Set) bool { return same(s) && s.Epoch == epoch && s.LastFork == began.fork }) {
+	if head.Epoch == 0 ||
+		head.Epoch != h.terms[epoch].previous ||
+		h.births[began.fork].parent != "" ||
+		began.lsn.IsZero() ||
+		!above(head) ||
+		!slices.ContainsFunc(h.sets, func(s *Set) bool {
+			return same(s) && s.Epoch == epoch && s.LastFork == began.fork
+		}) {
 		return at
 	}
 	at = h.terms[head.Epoch].since
@@ -174,8 +185,8 @@ func (l *Loss) with(next Loss) *Loss {
 	return &next
 }
 
-// survived returns the last moment whose commits are known to have reached a term. Sets of another name show only that the
-// line had begun: a restored copy that fails over before its first log backup seems to continue its source.
+// survived returns the last moment whose commits are known to have reached a term. Sets of another name show only that
+// the line had begun: a restored copy that fails over before its first log backup seems to continue its source.
 func (l *line) survived(epoch int64, began start, database string) time.Time {
 	at := began.lastCommit
 	for _, sets := range [][]*Set{l.data, l.logs} {
@@ -190,7 +201,8 @@ func (l *line) survived(epoch int64, began start, database string) time.Time {
 
 func notes(r Restore, database string, at time.Time, ofFailovers []string) (out []string) {
 	if r.Until.Before(at) {
-		out = append(out, fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
+		out = append(out,
+			fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
 	}
 	if !r.UnprovenAfter.IsZero() {
 		out = append(out, fmt.Sprintf(
@@ -198,13 +210,15 @@ func notes(r Restore, database string, at time.Time, ofFailovers []string) (out 
 			database, humanize.Exact(r.UnprovenAfter), humanize.Exact(r.Until)))
 	}
 	if !r.Newer.IsZero() {
-		out = append(out, fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
-			database, humanize.Exact(r.Until), humanize.Exact(r.Newer)))
+		out = append(out,
+			fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
+				database, humanize.Exact(r.Until), humanize.Exact(r.Newer)))
 	}
 	out = append(out, ofFailovers...)
 	for _, step := range slices.Backward(r.Steps) {
 		if s := step.Set; s.Database != database {
-			return append(out, fmt.Sprintf("this database still had the name %s at %s", s.Database, humanize.Exact(s.Reach())))
+			return append(out,
+				fmt.Sprintf("this database still had the name %s at %s", s.Database, humanize.Exact(s.Reach())))
 		}
 	}
 	return out

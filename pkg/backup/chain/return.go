@@ -82,8 +82,12 @@ func (h *history) returnShownBy(firstLog *Set, earlier []int64, sets []Set) *his
 	noTermBetween := first.previous == resumed || abandoned[0] == resumed+1
 
 	return &historyReturn{
-		epoch: firstLog.Epoch, resumed: resumed, from: first.since, until: returned.since, firstLog: firstLog,
-		proven: noTermBetween && h.haveOneReplica(resumed, firstLog.Epoch),
+		epoch:    firstLog.Epoch,
+		resumed:  resumed,
+		from:     first.since,
+		until:    returned.since,
+		firstLog: firstLog,
+		proven:   noTermBetween && h.haveOneReplica(resumed, firstLog.Epoch),
 	}
 }
 

@@ -45,8 +45,12 @@ func leaving(fork string, block uint32) func(*chain.Set) {
 
 func termOf(epoch int64, replica string, since int, fork string, start uint32) chain.Term {
 	return chain.Term{
-		Epoch: epoch, PreviousEpoch: epoch - 1, Replica: replica, Since: minute(since), Forced: epoch > 1,
-		Databases: []chain.TermDatabase{{Database: "orders", Fork: fork, StartLSN: lsn(start)}},
+		Epoch:         epoch,
+		PreviousEpoch: epoch - 1,
+		Replica:       replica,
+		Since:         minute(since),
+		Forced:        epoch > 1,
+		Databases:     []chain.TermDatabase{{Database: "orders", Fork: fork, StartLSN: lsn(start)}},
 	}
 }
 
@@ -185,8 +189,12 @@ func TestPlan_AfterAReturnWithLessProof(t *testing.T) {
 		"another replica had the history": {
 			archive: toC,
 			want: map[int]string{
-				15: "f1 lA lAtail", 22: "f1 lA lB1 (may lack 10-25)", 35: "f1 dB lB2 (abandoned 25-55)",
-				45: "refused", 57: "refused", latest: "f1 dC lC2",
+				15:     "f1 lA lAtail",
+				22:     "f1 lA lB1 (may lack 10-25)",
+				35:     "f1 dB lB2 (abandoned 25-55)",
+				45:     "refused",
+				57:     "refused",
+				latest: "f1 dC lC2",
 			},
 		},
 		"another replica had the history, and no data backup has followed": {

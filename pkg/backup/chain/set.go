@@ -42,12 +42,12 @@ type Set struct {
 	Finish time.Time `json:"finish"`
 	// Zone is the IANA name of the writing server's time zone. Empty means UTC.
 	Zone string `json:"zone,omitempty"`
-	// UTCOffset is by how many minutes the server's clock was ahead of UTC at Finish. It wins over Zone, for which SQL Server has
-	// rules of its own. Release 0.3.0 did not record it.
+	// UTCOffset is by how many minutes the server's clock was ahead of UTC at Finish. It wins over Zone, for which SQL
+	// Server has rules of its own. Release 0.3.0 did not record it.
 	UTCOffset *int `json:"utcOffset,omitempty"`
 
-	// Epoch and the next five members repeat the [Term] in which the set was taken. They are zero for an instance and outside
-	// the group. TermStartLSN is also zero for a database that entered the group during the term.
+	// Epoch and the next five members repeat the [Term] in which the set was taken. They are zero for an instance and
+	// outside the group. TermStartLSN is also zero for a database that entered the group during the term.
 	Epoch         int64     `json:"epoch,omitempty"`
 	PreviousEpoch int64     `json:"previousEpoch,omitempty"`
 	TermSince     time.Time `json:"termSince,omitzero"`
@@ -75,7 +75,8 @@ type Set struct {
 	TDE       string `json:"tde,omitempty"`
 	// PartlyTDE is true if TDE had not encrypted all pages when the backup began.
 	PartlyTDE bool `json:"partlyTDE,omitempty"`
-	// RawBytes is the size of the backup without compression, and DatabaseBytes that of the database's data and log files.
+	// RawBytes is the size of the backup without compression, and DatabaseBytes that of the database's
+	// data and log files.
 	RawBytes      int64 `json:"rawBytes,omitempty"`
 	DatabaseBytes int64 `json:"databaseBytes,omitempty"`
 	// LogBytes is the part of DatabaseBytes that the log files have.
@@ -94,8 +95,8 @@ type Quiet struct {
 	Until time.Time `json:"until"`
 }
 
-// QuietLog returns the empty log backup that says the same as s.Quiet, or nil. It can be a head and never a step. It has the ID of s,
-// so that retention keeps s for it.
+// QuietLog returns the empty log backup that says the same as s.Quiet, or nil. It can be a head and never a step. It
+// has the ID of s, so that retention keeps s for it.
 func (s *Set) QuietLog() *Set {
 	q := s.Quiet
 	if q.Until.IsZero() || q.Until.After(s.End) {
@@ -103,8 +104,16 @@ func (s *Set) QuietLog() *Set {
 	}
 	until := q.Until.Truncate(tick)
 	return &Set{
-		ID: s.ID, Kind: Log, Database: s.Database, Epoch: s.Epoch,
-		FirstLSN: q.LSN, LastLSN: q.LSN, FirstFork: q.Fork, LastFork: q.Fork, End: until, Finish: until,
+		ID:        s.ID,
+		Kind:      Log,
+		Database:  s.Database,
+		Epoch:     s.Epoch,
+		FirstLSN:  q.LSN,
+		LastLSN:   q.LSN,
+		FirstFork: q.Fork,
+		LastFork:  q.Fork,
+		End:       until,
+		Finish:    until,
 	}
 }
 
@@ -159,7 +168,8 @@ type Term struct {
 	// Forced is true if the failover can have lost acknowledged commits.
 	Forced    bool           `json:"forced,omitempty"`
 	Databases []TermDatabase `json:"databases,omitempty"`
-	// Earlier is what this primary knows of the terms before it, which can have ended without a document. Only the spool has it.
+	// Earlier is what this primary knows of the terms before it, which can have ended without a document.
+	// Only the spool has it.
 	Earlier []Term `json:"earlier,omitempty"`
 }
 

@@ -61,7 +61,8 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 	return ""
 }
 
-// setBack returns when and by how much the clock goes back within half a day of a time. The shift is zero if it does not.
+// setBack returns when and by how much the clock goes back within half a day of a time. The shift is zero
+// if it does not.
 func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
 	early := near.Add(-12 * time.Hour).In(zone)
 	late := near.Add(12 * time.Hour).In(zone)
@@ -74,8 +75,8 @@ func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.
 	return change.UTC(), time.Duration(before-after) * time.Second
 }
 
-// stopAt writes a moment as a datetime of the server that wrote a log. That type has only the milliseconds 0, 3 and 7, and
-// SQL Server rounds others to the nearest, which can be a later one.
+// stopAt writes a moment as a datetime of the server that wrote a log. That type has only the milliseconds 0, 3 and 7,
+// and SQL Server rounds others to the nearest, which can be a later one.
 func (h *history) stopAt(s *Set, at time.Time) string {
 	excess := [10]int{0, 1, 2, 0, 1, 2, 3, 0, 1, 2}[at.Nanosecond()/int(tick)%10]
 	return at.Add(-time.Duration(excess) * time.Millisecond).In(h.clock(s)).Format("2006-01-02T15:04:05.000")

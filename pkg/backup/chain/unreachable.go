@@ -35,9 +35,10 @@ var causes = map[Reason]string{
 	BrokenLine:   "no backup proves how its history continued through a failover or a restore",
 	BulkLogged:   "the log backup of that time has bulk-logged changes, so a restore cannot stop inside it",
 	DoubledHour:  "the server's clock went back during the log backup of that time, so a restore cannot stop inside it",
-	ClockChanged: "the server's clock or its time zone changed during the log backup of that time, so a restore cannot stop inside it",
-	UnknownZone:  "the log backup of that time names a time zone that this release does not know",
-	OtherName:    "the database had another name at that time",
+	ClockChanged: "the server's clock or its time zone changed during the log backup of that time, " +
+		"so a restore cannot stop inside it",
+	UnknownZone: "the log backup of that time names a time zone that this release does not know",
+	OtherName:   "the database had another name at that time",
 }
 
 // Cause is the reason in words.
@@ -61,7 +62,8 @@ func (e *Unreachable) Error() string {
 	text += ": " + e.Reason.Cause()
 	switch {
 	case !e.Before.IsZero() && !e.After.IsZero():
-		return fmt.Sprintf("%s; the nearest restorable times are %s and %s", text, humanize.Exact(e.Before), humanize.Exact(e.After))
+		return fmt.Sprintf("%s; the nearest restorable times are %s and %s",
+			text, humanize.Exact(e.Before), humanize.Exact(e.After))
 	case !e.Before.IsZero():
 		return fmt.Sprintf("%s; the latest restorable time is %s", text, humanize.Exact(e.Before))
 	case !e.After.IsZero():

@@ -98,14 +98,20 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 			if sets := h.withBase(s); sets != nil {
 				return route{sets: sets, head: s}, true
 			}
-		} else if r, why := h.walk(h.line(branchOf(s)), goal{database: database, at: s.Reach(), epoch: s.Epoch, whole: true}); why == "" {
+		} else if r, why := h.walk(h.line(branchOf(s)), goal{
+			database: database,
+			at:       s.Reach(),
+			epoch:    s.Epoch,
+			whole:    true,
+		}); why == "" {
 			return r, true
 		}
 	}
 	return route{}, false
 }
 
-// deposed reports whether a set was taken after the next term had begun. It says nothing about the database of that time.
+// deposed reports whether a set was taken after the next term had begun. It says nothing about the
+// database of that time.
 func (h *history) deposed(s *Set) bool { return s.Epoch < h.epochAt(s.Reach()) }
 
 // simple finds the last backup before a moment, if the database had no log backups then.
@@ -124,7 +130,8 @@ func (h *history) simple(database string, at time.Time) (route, bool) {
 	return route{}, false
 }
 
-// withBase returns what restores a full or differential set, or nil. The GUID proves that a base fits, on whichever line.
+// withBase returns what restores a full or differential set, or nil. The GUID proves that a base fits, on
+// whichever line.
 func (h *history) withBase(s *Set) []*Set {
 	if s.Kind == Full {
 		return []*Set{s}
@@ -186,8 +193,8 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 	}
 }
 
-// lastBefore returns the newest set that shows when the commits begin that a log adds to a set. It need not be a step: it can be
-// an empty log, or one that was taken during a full backup.
+// lastBefore returns the newest set that shows when the commits begin that a log adds to a set. It need not be a step:
+// it can be an empty log, or one that was taken during a full backup.
 func (h *history) lastBefore(l *line, s, next *Set) *Set {
 	for i := l.above(s.LastLSN) - 1; i >= 0 && !l.logs[i].LastLSN.Less(next.FirstLSN); i-- {
 		if l.logs[i].End.After(s.End) && !h.deposed(l.logs[i]) && !h.quiet[l.logs[i]] {
@@ -202,7 +209,8 @@ func (l *line) above(position LSN) int {
 	return sort.Search(len(l.logs), func(i int) bool { return position.Less(l.logs[i].LastLSN) })
 }
 
-// headAt returns the first log that covers the goal and ends at a position, which shows that nothing was committed since.
+// headAt returns the first log that covers the goal and ends at a position, which shows that nothing was
+// committed since.
 func (l *line) headAt(position LSN, g goal) (head *Set) {
 	for i := l.above(position) - 1; i >= 0 && l.logs[i].LastLSN == position; i-- {
 		if g.covers(l.logs[i]) {

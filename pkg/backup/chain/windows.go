@@ -58,7 +58,8 @@ func (h *history) spans() (out []Window) {
 	return out
 }
 
-// doubledHours returns where the repeated hours of the sets' zones begin and end, between the first and the last of times.
+// doubledHours returns where the repeated hours of the sets' zones begin and end, between the first and
+// the last of times.
 func (h *history) doubledHours(times []time.Time) (edges []time.Time) {
 	seen := map[string]bool{"": true}
 	for _, s := range h.sets {

@@ -1,7 +1,8 @@
-// Package cron reads the schedules of backups, restore tests and restart windows, and says when they are due. The time is always a parameter.
+// Package cron reads the schedules of backups, restore tests and restart windows, and says when they are due. The time
+// is always a parameter.
 //
-// A schedule names times on the wall clock of a zone. A slot in an hour that the clock skips runs right after the change,
-// and a slot in a repeated hour runs once, the first time.
+// A schedule names times on the wall clock of a zone. A slot in an hour that the clock skips runs right after the
+// change, and a slot in a repeated hour runs once, the first time.
 package cron
 
 import (
@@ -20,7 +21,10 @@ import (
 type Schedule struct{ spec *robfig.SpecSchedule }
 
 var fields = [...]struct{ name, values string }{
-	{name: "minute", values: "0-59"}, {name: "hour", values: "0-23"}, {name: "day of the month", values: "1-31"}, {name: "month", values: "1-12 or JAN-DEC"},
+	{name: "minute", values: "0-59"},
+	{name: "hour", values: "0-23"},
+	{name: "day of the month", values: "1-31"},
+	{name: "month", values: "1-12 or JAN-DEC"},
 	{name: "day of the week", values: "0-7 or SUN-SAT"},
 }
 
@@ -41,7 +45,8 @@ func parse(text, form, remedy string) (Schedule, error) {
 	words := strings.Fields(text)
 	switch {
 	case strings.Contains(text, "TZ="):
-		return Schedule{}, fmt.Errorf("schedule %q must not name a time zone: it runs in the zone of spec.timezone", text)
+		return Schedule{}, fmt.Errorf("schedule %q must not name a time zone: it runs in the zone of spec.timezone",
+			text)
 	case len(words) != len(fields):
 		return Schedule{}, fmt.Errorf("expected %s, got %q", form, text)
 	}
@@ -52,8 +57,10 @@ func parse(text, form, remedy string) (Schedule, error) {
 		alone := []string{"*", "*", "*", "*", "*"}
 		alone[i] = words[i]
 		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+word+",", ",,") {
-			return Schedule{}, fmt.Errorf("the %s of schedule %q must be *, a value in %s, a range, a list or a step, got %q",
-				fields[i].name, text, fields[i].values, word)
+			return Schedule{}, fmt.Errorf(
+				"the %s of schedule %q must be *, a value in %s, a range, a list or a step, got %q",
+				fields[i].name, text, fields[i].values, word,
+			)
 		}
 	}
 	parsed, err := parser.Parse(strings.Join(words, " "))
@@ -144,8 +151,8 @@ func firstReading(wall time.Time, zone *time.Location) time.Time {
 	}
 }
 
-// Due reports whether a slot lies after last and not after now. Several missed slots are due once. If last is the zero time,
-// every schedule but Never is due.
+// Due reports whether a slot lies after last and not after now. Several missed slots are due once. If last is the zero
+// time, every schedule but Never is due.
 func Due(s Schedule, zone *time.Location, last, now time.Time) bool {
 	if last.IsZero() {
 		return !s.Never()
@@ -154,8 +161,8 @@ func Due(s Schedule, zone *time.Location, last, now time.Time) bool {
 	return !next.IsZero() && !next.After(now)
 }
 
-// NextClockChange returns the first moment after a time at which the zone's offset changes, or the zero time if there is none
-// within two years.
+// NextClockChange returns the first moment after a time at which the zone's offset changes, or the zero time if there
+// is none within two years.
 func NextClockChange(zone *time.Location, after time.Time) time.Time {
 	at := after.In(zone)
 	_, offset := at.Zone()

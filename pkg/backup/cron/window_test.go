@@ -23,7 +23,10 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 		"2027-10-31T01:45:00Z": {start: "2027-11-07T01:30:00Z", open: false}, // the second 02:45 of that night
 	} {
 		now, err := time.Parse(time.RFC3339, text)
-		if got := w.At(now); err != nil || got.Start.UTC().Format(time.RFC3339) != want.start || got.Open(now) != want.open || got.End.Sub(got.Start) != time.Hour {
+		if got := w.At(now); err != nil ||
+			got.Start.UTC().Format(time.RFC3339) != want.start ||
+			got.Open(now) != want.open ||
+			got.End.Sub(got.Start) != time.Hour {
 			t.Errorf("at %s: %v, want %v (%v)", text, got, want, err)
 		}
 	}
@@ -31,7 +34,12 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 
 func TestWindows_ThatNeverOpenAreRefused(t *testing.T) {
 	t.Parallel()
-	for _, c := range [][3]string{{"Never", "", "five fields"}, {"0 3 30 2 *", "", "never runs"}, {"0 25 * * *", "", "the hour"}, {"0 3 * * *", "Berlin", "spec.timezone"}} {
+	for _, c := range [][3]string{
+		{"Never", "", "five fields"},
+		{"0 3 30 2 *", "", "never runs"},
+		{"0 25 * * *", "", "the hour"},
+		{"0 3 * * *", "Berlin", "spec.timezone"},
+	} {
 		_, err := ParseWindows(c[0], c[1], time.Hour)
 		if err == nil || !strings.Contains(err.Error(), c[2]) || strings.Contains(err.Error(), " Never") {
 			t.Errorf("%q: %v", c, err)

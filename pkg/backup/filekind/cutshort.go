@@ -11,16 +11,20 @@ const TailBytes = 256 << 10
 const (
 	// smallestBlock divides every BLOCKSIZE of a backup.
 	smallestBlock = 512
-	// blockHeader is the size of the header of a block in Microsoft Tape Format. Its last word is the XOR of the others.
+	// blockHeader is the size of the header of a block in Microsoft Tape Format. Its last word is the XOR
+	// of the others.
 	blockHeader = 52
 )
 
-// CutShort reports whether a file is certainly an incomplete backup: it begins with a valid block of Microsoft Tape Format, and has
-// no mark for the end of a set near its end. Compressed backups have no documented format, and never count. Neither does a file
-// that is filled up with so many empty blocks that the mark can lie before its tail.
+// CutShort reports whether a file is certainly an incomplete backup: it begins with a valid block of Microsoft Tape
+// Format, and has no mark for the end of a set near its end. Compressed backups have no documented format, and never
+// count. Neither does a file that is filled up with so many empty blocks that the mark can lie before its tail.
 func CutShort(head, tail []byte, size int64) bool {
 	padded := size%smallestBlock == 0 && len(tail)-len(bytes.TrimRight(tail, "\x00")) >= TailBytes/2
-	if len(head) < blockHeader || !bytes.HasPrefix(head, []byte("TAPE")) || padded || bytes.Contains(tail, []byte("ESET")) {
+	if len(head) < blockHeader ||
+		!bytes.HasPrefix(head, []byte("TAPE")) ||
+		padded ||
+		bytes.Contains(tail, []byte("ESET")) {
 		return false
 	}
 	var sum uint16

@@ -1,5 +1,5 @@
-// Package filekind tells from the first bytes of a file what it is, so that a file which is no SQL Server backup gets a sentence
-// that says what to do. It names only what it recognizes: about all other files, SQL Server decides.
+// Package filekind tells from the first bytes of a file what it is, so that a file which is no SQL Server backup gets a
+// sentence that says what to do. It names only what it recognizes: about all other files, SQL Server decides.
 // The sources of its facts are in docs/contributing/sqlserver-facts.md.
 package filekind
 
@@ -103,7 +103,9 @@ func ofText(head []byte) Kind {
 			return WebPage
 		}
 	}
-	for _, words := range []string{"create table", "create database", "insert into", "insert [", "use [", "set ansi_nulls"} {
+	for _, words := range []string{
+		"create table", "create database", "insert into", "insert [", "use [", "set ansi_nulls",
+	} {
 		if bytes.Contains(text, []byte(words)) {
 			return Script
 		}
@@ -119,11 +121,12 @@ func narrow(wide []byte, order binary.ByteOrder) (text []byte) {
 	return text
 }
 
-// Problem completes a sentence about a file, such as "Sales.bak is empty; …", and says what to do. It is empty if the file may be
-// a backup.
+// Problem completes a sentence about a file, such as "Sales.bak is empty; …", and says what to do. It is empty if the
+// file may be a backup.
 func (k Kind) Problem() string {
 	const unpack = "; unpack it, and import the backup inside"
-	const sqlPackage = "; load it with Microsoft's SqlPackage through a port-forward, or take a backup with BACKUP DATABASE"
+	const sqlPackage = "; load it with Microsoft's SqlPackage through a port-forward, " +
+		"or take a backup with BACKUP DATABASE"
 	return map[Kind]string{
 		Empty:    "is empty; copy it again",
 		Bacpac:   "is a .bacpac export, not a backup" + sqlPackage,
@@ -132,10 +135,11 @@ func (k Kind) Problem() string {
 		Gzip:     "is a gzip file, not a backup" + unpack,
 		SevenZip: "is a 7z archive, not a backup" + unpack,
 		Archive:  "is a rar, tar, xz, bzip2 or zstd archive, not a backup" + unpack,
-		DataFile: "is a database file (.mdf, .ndf or .ldf), not a backup; attach it to a server, and take a backup with BACKUP DATABASE",
-		GitLFS:   "is a Git LFS pointer, not a backup; fetch the real file with git lfs pull",
-		WebPage:  "is a web page or an XML document, not a backup; if a download saved it, download the backup again",
-		Script:   "is a T-SQL script, not a backup; run it with the verb sql",
-		Text:     "is a text file, not a backup; take a backup with BACKUP DATABASE",
+		DataFile: "is a database file (.mdf, .ndf or .ldf), not a backup; attach it to a server, " +
+			"and take a backup with BACKUP DATABASE",
+		GitLFS:  "is a Git LFS pointer, not a backup; fetch the real file with git lfs pull",
+		WebPage: "is a web page or an XML document, not a backup; if a download saved it, download the backup again",
+		Script:  "is a T-SQL script, not a backup; run it with the verb sql",
+		Text:    "is a text file, not a backup; take a backup with BACKUP DATABASE",
 	}[k]
 }

@@ -52,14 +52,17 @@ func TestOf(t *testing.T) {
 		"tar":                         {head: tarred.String(), want: Archive},
 		"7z":                          {head: "7z\xbc\xaf\x27\x1c\x00\x04", want: SevenZip},
 		"a data file":                 {head: "\x01\x0f\x00\x00\x08\x02", want: DataFile},
-		"a pointer":                   {head: "version https://git-lfs.github.com/spec/v1\r\noid sha256:00\r\n", want: GitLFS},
-		"a login page":                {head: "\n\n<!DOCTYPE html>\n<html>", want: WebPage},
-		"a script":                    {head: script, want: Script},
-		"a script with a BOM":         {head: "\xef\xbb\xbf" + script, want: Script},
-		"a script of SSMS":            {head: wide("\xff\xfe", script, binary.LittleEndian), want: Script},
-		"a script, big-endian":        {head: wide("\xfe\xff", script, binary.BigEndian), want: Script},
-		"a script in Windows-1252":    {head: "-- Gr\xf6\xdfe\r\nCREATE TABLE t (v int)\x1a", want: Script},
-		"a table":                     {head: "id;name\n1;a\n", want: Text},
+		"a pointer": {
+			head: "version https://git-lfs.github.com/spec/v1\r\noid sha256:00\r\n",
+			want: GitLFS,
+		},
+		"a login page":             {head: "\n\n<!DOCTYPE html>\n<html>", want: WebPage},
+		"a script":                 {head: script, want: Script},
+		"a script with a BOM":      {head: "\xef\xbb\xbf" + script, want: Script},
+		"a script of SSMS":         {head: wide("\xff\xfe", script, binary.LittleEndian), want: Script},
+		"a script, big-endian":     {head: wide("\xfe\xff", script, binary.BigEndian), want: Script},
+		"a script in Windows-1252": {head: "-- Gr\xf6\xdfe\r\nCREATE TABLE t (v int)\x1a", want: Script},
+		"a table":                  {head: "id;name\n1;a\n", want: Text},
 	} {
 		got := Of([]byte(c.head))
 		if got != c.want || (got.Problem() == "") != (got == Backup || got == Unknown) {
@@ -77,9 +80,14 @@ func TestCutShort_OnlyWhereTheFormatProvesIt(t *testing.T) {
 		size       int64
 		want       bool
 	}{
-		"ends within a block":      {head: string(valid), tail: "rows", size: 70001, want: true},
-		"ends with a block":        {head: string(valid), tail: "rows", size: 70144, want: true},
-		"is padded with zeros":     {head: string(valid), tail: "SFMB" + strings.Repeat("\x00", TailBytes-4), size: 1 << 20, want: false},
+		"ends within a block": {head: string(valid), tail: "rows", size: 70001, want: true},
+		"ends with a block":   {head: string(valid), tail: "rows", size: 70144, want: true},
+		"is padded with zeros": {
+			head: string(valid),
+			tail: "SFMB" + strings.Repeat("\x00", TailBytes-4),
+			size: 1 << 20,
+			want: false,
+		},
 		"has a newline at its end": {head: string(valid), tail: "ESET…SFMB…\n", size: 70145, want: false},
 		"has another checksum":     {head: "TAPE" + strings.Repeat("\x00", 60), tail: "rows", size: 70001, want: false},
 		"is compressed":            {head: "MSSQLBAK" + string(valid), tail: "rows", size: 70001, want: false},

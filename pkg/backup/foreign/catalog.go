@@ -15,7 +15,8 @@ import (
 type Backup struct {
 	// Header has an ID, files, and times that are in the order of the LSNs.
 	Header
-	// File is the name of the first file, Modified the latest change of one, and Finished the time on the source's clock.
+	// File is the name of the first file, Modified the latest change of one, and Finished the time on the
+	// source's clock.
 	File     string
 	Modified time.Time
 	Finished string
@@ -42,7 +43,8 @@ func (b *Backup) Named() backup.ImportedSet {
 type Catalog struct {
 	backups   []*Backup
 	histories []history
-	// leftOut has a sentence for each file that gives nothing, and doubtful the files that may be newer than all backups.
+	// leftOut has a sentence for each file that gives nothing, and doubtful the files that may be newer
+	// than all backups.
 	leftOut  []string
 	doubtful []*File
 }
@@ -84,17 +86,27 @@ func NewCatalog(files []File) *Catalog {
 // add takes, for each stripe, the largest file that SQL Server has not refused.
 func (c *Catalog) add(parts []part) {
 	slices.SortStableFunc(parts, func(a, b part) int {
-		return cmp.Or(cmp.Compare(a.file.Stripe, b.file.Stripe), cmp.Compare(a.header.Refused, b.header.Refused), cmp.Compare(b.file.Bytes, a.file.Bytes))
+		return cmp.Or(
+			cmp.Compare(a.file.Stripe, b.file.Stripe),
+			cmp.Compare(a.header.Refused, b.header.Refused),
+			cmp.Compare(b.file.Bytes, a.file.Bytes),
+		)
 	})
 	var chosen []part
 	for _, p := range parts {
 		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != p.file.Stripe {
 			chosen = append(chosen, p)
 		} else if len(p.file.Headers) == 1 {
-			c.leftOut = append(c.leftOut, fmt.Sprintf("%s has the same backup as %s", p.file.Name, chosen[n-1].file.Name))
+			c.leftOut = append(c.leftOut,
+				fmt.Sprintf("%s has the same backup as %s", p.file.Name, chosen[n-1].file.Name))
 		}
 	}
-	b := &Backup{Header: *chosen[0].header, File: chosen[0].file.Name, Flaw: flaw(chosen), lacksStripes: len(chosen) < chosen[0].file.Stripes}
+	b := &Backup{
+		Header:       *chosen[0].header,
+		File:         chosen[0].file.Name,
+		Flaw:         flaw(chosen),
+		lacksStripes: len(chosen) < chosen[0].file.Stripes,
+	}
 	b.ID = b.SetGUID
 	b.Finished = b.Finish.Format(time.DateTime)
 	for _, p := range chosen {
@@ -125,9 +137,11 @@ func flaw(stripes []part) string {
 	case h.Damaged:
 		return first.Name + " was taken with CONTINUE_AFTER_ERROR, and is damaged"
 	case len(stripes) < first.Stripes:
-		return fmt.Sprintf("the backup in %s was written to %d files, and only %d of them can be read", strings.Join(names, ", "), first.Stripes, len(stripes))
+		return fmt.Sprintf("the backup in %s was written to %d files, and only %d of them can be read",
+			strings.Join(names, ", "), first.Stripes, len(stripes))
 	case !h.Inexact && short(bytes, stated):
-		return fmt.Sprintf("%s is cut short or still being written: it has %d of about %d bytes", strings.Join(names, " or "), bytes, stated)
+		return fmt.Sprintf("%s is cut short or still being written: it has %d of about %d bytes",
+			strings.Join(names, " or "), bytes, stated)
 	}
 	return ""
 }
@@ -154,7 +168,8 @@ func (c *Catalog) nothing() (all []backup.Obstacle) {
 	}
 	switch {
 	case len(c.backups) > 0:
-		return append(all, obstacle(backup.ObstacleDatabase, "", "the files have only backups of system databases, which cannot be imported")...)
+		return append(all, obstacle(backup.ObstacleDatabase, "",
+			"the files have only backups of system databases, which cannot be imported")...)
 	case len(all) == 0:
 		return obstacle(backup.ObstacleFile, "check importFrom.path and the prefix of the source", "there are no files")
 	}

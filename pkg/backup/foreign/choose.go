@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// selector is the value of importFrom.database that chooses the backup's history: its name, and the start of its recovery fork.
+// selector is the value of importFrom.database that chooses the backup's history: its name, and the start
+// of its recovery fork.
 // An instance manager that does not know this form finds no such database, and so cannot import another history.
 func (b *Backup) selector() string { return fmt.Sprintf("%s@%.8s", b.Database, b.LastFork) }
 
@@ -49,8 +50,8 @@ func (c *Catalog) Databases() (names []string) {
 	return slices.Compact(names)
 }
 
-// Choose returns the backups of the database that wanted names or selects. Without that it takes the only database, or the one
-// named like the new one. It refuses if several histories fit.
+// Choose returns the backups of the database that wanted names or selects. Without that it takes the only database, or
+// the one named like the new one. It refuses if several histories fit.
 func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) {
 	if d := c.selected(wanted); d != nil {
 		return d, nil
@@ -83,11 +84,12 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	}
 	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), mostNamed)]))
 	return nil, obstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
-		"the files have %d histories of %s, as a database and its copy have: %s", len(fit), name, humanize.Some(texts, mostNamed))
+		"the files have %d histories of %s, as a database and its copy have: %s",
+		len(fit), name, humanize.Some(texts, mostNamed))
 }
 
-// Continue returns the backups for an import that has restored up to a set, or nil if there are none. It never changes to another
-// history. wanted is as it was for [Catalog.Choose].
+// Continue returns the backups for an import that has restored up to a set, or nil if there are none. It never changes
+// to another history. wanted is as it was for [Catalog.Choose].
 func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
 	if d := c.selected(wanted); d != nil {
 		return d
@@ -98,7 +100,10 @@ func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
 		func(b *Backup) bool { return b.ID == last.ID },
 		func(b *Backup) bool { return b.sameFork(&last) && named(b) },
 		func(b *Backup) bool {
-			return b.Kind == chain.Log && b.FirstFork == last.LastFork && b.FirstLSN == last.LastLSN && (named(b) || b.sameFork(&last))
+			return b.Kind == chain.Log &&
+				b.FirstFork == last.LastFork &&
+				b.FirstLSN == last.LastLSN &&
+				(named(b) || b.sameFork(&last))
 		},
 	} {
 		if h, _ := c.find(match); h != nil {
@@ -133,7 +138,8 @@ func (c *Catalog) selected(wanted string) *Database {
 	return d
 }
 
-// fitting returns the histories that a name can mean. Letter case decides only between families, as on a case-sensitive server.
+// fitting returns the histories that a name can mean. Letter case decides only between families, as on a
+// case-sensitive server.
 func (c *Catalog) fitting(name string) (fit []history) {
 	exact := map[string]bool{}
 	for _, b := range c.backups {
@@ -142,14 +148,16 @@ func (c *Catalog) fitting(name string) (fit []history) {
 		}
 	}
 	for _, h := range c.histories {
-		if (h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family])) || slices.ContainsFunc(fit, h.mayContinue) {
+		if (h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family])) ||
+			slices.ContainsFunc(fit, h.mayContinue) {
 			fit = append(fit, h)
 		}
 	}
 	return fit
 }
 
-// database adds to a history the backups that it shares with another, up to the point at which one of its logs leaves that.
+// database adds to a history the backups that it shares with another, up to the point at which one of its
+// logs leaves that.
 func (c *Catalog) database(h history, name string) *Database {
 	d := &Database{Name: name, catalog: c, own: h, backups: slices.Clone(h)}
 	d.others = slices.DeleteFunc(c.fitting(name), func(o history) bool { return slices.Equal(o, h) })

@@ -18,7 +18,8 @@ type Database struct {
 	catalog *Catalog
 	// backups are in order, the newest last.
 	backups []*Backup
-	// own is its history, and others are those that the name fits too. selected is true if the user has chosen among them.
+	// own is its history, and others are those that the name fits too. selected is true if the user has
+	// chosen among them.
 	own      history
 	others   []history
 	selected bool
@@ -39,11 +40,17 @@ func (d *Database) set(b *Backup) chain.Set {
 	return s
 }
 
-// order gives the backups times that rise with their LSNs. The source's clock has whole seconds, and goes back in autumn.
+// order gives the backups times that rise with their LSNs. The source's clock has whole seconds, and goes
+// back in autumn.
 func (d *Database) order() {
 	isLog := func(b *Backup) int { return strings.Count(string(b.Kind), string(chain.Log)) }
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int {
-		return cmp.Or(a.LastLSN.Compare(b.LastLSN), cmp.Compare(isLog(a), isLog(b)), a.Finish.Compare(b.Finish), a.FirstLSN.Compare(b.FirstLSN))
+		return cmp.Or(
+			a.LastLSN.Compare(b.LastLSN),
+			cmp.Compare(isLog(a), isLog(b)),
+			a.Finish.Compare(b.Finish),
+			a.FirstLSN.Compare(b.FirstLSN),
+		)
 	})
 	reached := map[string]time.Time{}
 	for _, b := range d.backups {
@@ -58,7 +65,8 @@ func (d *Database) order() {
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int { return a.Finish.Compare(b.Finish) })
 }
 
-// Archive returns the sets that can be restored. A log that crosses a recovery fork shows where that began, as a term would.
+// Archive returns the sets that can be restored. A log that crosses a recovery fork shows where that
+// began, as a term would.
 func (d *Database) Archive() (a chain.Archive) {
 	forks := chain.Term{Forced: true}
 	for _, b := range d.backups {
@@ -66,7 +74,11 @@ func (d *Database) Archive() (a chain.Archive) {
 			a.Sets = append(a.Sets, d.set(b))
 		}
 		if b.Kind == chain.Log && b.FirstFork != b.LastFork {
-			forks.Databases = append(forks.Databases, chain.TermDatabase{Fork: b.LastFork, ParentFork: b.FirstFork, ForkPointLSN: b.ForkPointLSN})
+			forks.Databases = append(forks.Databases, chain.TermDatabase{
+				Fork:         b.LastFork,
+				ParentFork:   b.FirstFork,
+				ForkPointLSN: b.ForkPointLSN,
+			})
 		}
 	}
 	a.Terms = []chain.Term{forks}
@@ -90,7 +102,8 @@ func (d *Database) Locate(at chain.Position) chain.Position {
 	return at
 }
 
-// LeftOut names the files that give nothing, each with its reason. Backups that are only older than those needed are not named.
+// LeftOut names the files that give nothing, each with its reason. Backups that are only older than those
+// needed are not named.
 func (d *Database) LeftOut() []string {
 	var others []string
 	for _, h := range d.others {
@@ -123,19 +136,23 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 		}
 	}
 	if len(all) == 0 {
-		all = obstacle(backup.ObstacleTime, "add the full backup that the others continue", "the files have no full backup of %s", d.Name)
+		all = obstacle(backup.ObstacleTime, "add the full backup that the others continue",
+			"the files have no full backup of %s", d.Name)
 	}
 	return r, append(all, d.doubts(time.Time{})...)
 }
 
-// Incomplete is [Database.Gap] for an import that no cutover ends. Every backup that cannot be read counts, because the time of a
-// file in a store is that of its upload.
+// Incomplete is [Database.Gap] for an import that no cutover ends. Every backup that cannot be read counts, because the
+// time of a file in a store is that of its upload.
 func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
 	all := d.Gap(last)
-	return append(all, slices.DeleteFunc(d.doubts(time.Time{}), func(o backup.Obstacle) bool { return slices.Contains(all, o) })...)
+	return append(all, slices.DeleteFunc(d.doubts(time.Time{}), func(o backup.Obstacle) bool {
+		return slices.Contains(all, o)
+	})...)
 }
 
-// Gap says why the files have, or may have, more than a database that was restored up to a set. It is empty if they do not.
+// Gap says why the files have, or may have, more than a database that was restored up to a set. It is
+// empty if they do not.
 // Another history counts while it has the newest backup, because the source may have moved there.
 func (d *Database) Gap(last chain.Set) []backup.Obstacle {
 	all := d.ownGap(last)
@@ -145,7 +162,8 @@ func (d *Database) Gap(last chain.Set) []backup.Obstacle {
 			return cmp.Or(b.Modified.Compare(end.Modified), cmp.Compare(b.Finished, end.Finished)) >= 0
 		}
 		if !d.selected && !d.own.has(later) {
-			return append(all, obstacle(backup.ObstacleDatabase, "if that is a copy, take a log backup of the original; otherwise "+importInstead(h),
+			return append(all, obstacle(backup.ObstacleDatabase,
+				"if that is a copy, take a log backup of the original; otherwise "+importInstead(h),
 				"the newest backup is of another history: %s", h)...)
 		}
 	}
@@ -179,12 +197,15 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && next.FirstLSN == last.LastLSN:
 		all = obstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
 	case next.Kind == chain.Differential && d.Backup(next.BaseGUID) == nil:
-		all = obstacle(backup.ObstacleTime, "add that, or take a new full backup", "the differential backup in %s continues a full backup that is not among the files", next.File)
+		all = obstacle(backup.ObstacleTime, "add that, or take a new full backup",
+			"the differential backup in %s continues a full backup that is not among the files", next.File)
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && last.LastLSN.Less(next.FirstLSN):
 		all = obstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
-			"a log backup is missing: the backups reach LSN %s, and %s begins at LSN %s", last.LastLSN, next.File, next.FirstLSN)
+			"a log backup is missing: the backups reach LSN %s, and %s begins at LSN %s",
+			last.LastLSN, next.File, next.FirstLSN)
 	default:
-		all = obstacle(backup.ObstacleTime, "take a new full backup", "the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
+		all = obstacle(backup.ObstacleTime, "take a new full backup",
+			"the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
 	}
 	return append(all, d.doubts(since)...)
 }
@@ -202,8 +223,9 @@ func (d *Database) doubts(since time.Time) (all []backup.Obstacle) {
 // NoTail is what a cutover waits for at its start.
 func NoTail(name string) string { return "the files have no log backup named '" + name + "' yet" }
 
-// Awaits says what a cutover without data loss waits for, or returns "" if a database that was restored up to a set has every
-// commit of its source. That needs the log backup with a name, which has closed the source and is the newest backup of all.
+// Awaits says what a cutover without data loss waits for, or returns "" if a database that was restored
+// up to a set has every commit of its source. That needs the log backup with a name, which has closed the
+// source and is the newest backup of all.
 func (d *Database) Awaits(name string, last chain.Set) string {
 	isTail := func(b *Backup) bool { return b.Kind == chain.Log && b.Name == name }
 	var tail *Backup
@@ -214,18 +236,24 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 	}
 	if tail == nil {
 		if h, b := d.catalog.find(isTail); h != nil {
-			return fmt.Sprintf("the backup in %s is of another history, from %s; run the statement on the server that this import follows, or %s", b.File, b.Source, importInstead(h))
+			return fmt.Sprintf("the backup in %s is of another history, from %s; "+
+				"run the statement on the server that this import follows, or %s", b.File, b.Source, importInstead(h))
 		}
 		return NoTail(name)
 	}
 	after := slices.IndexFunc(d.backups, func(b *Backup) bool {
-		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) || (b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
+		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) ||
+			(b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
 	})
 	switch gap := d.ownGap(last); {
 	case !tail.Offline:
-		return fmt.Sprintf("the backup in %s was taken without NORECOVERY, so the source still accepts writes; run the statement as it is", tail.File)
+		return fmt.Sprintf("the backup in %s was taken without NORECOVERY, so the source still accepts writes; "+
+			"run the statement as it is", tail.File)
 	case after >= 0:
-		return fmt.Sprintf("the source was opened again after the backup in %s, because %s is newer; run the statement again", tail.File, d.backups[after].File)
+		return fmt.Sprintf(
+			"the source was opened again after the backup in %s, because %s is newer; run the statement again",
+			tail.File, d.backups[after].File,
+		)
 	case len(gap) > 0:
 		return gap[0].String()
 	case last.LastLSN != tail.LastLSN || last.LastFork != tail.LastFork:

@@ -18,8 +18,8 @@ type File struct {
 	Hint     Hint
 	// Unread is true while only the members above are known. Late is true if the file came after the first listing.
 	Unread, Late bool
-	// Problem completes a sentence about a file that has no backup, or one that cannot be read. Doubtful is true if it may be a
-	// part of a backup, which can then be newer than all others.
+	// Problem completes a sentence about a file that has no backup, or one that cannot be read. Doubtful is true if it
+	// may be a part of a backup, which can then be newer than all others.
 	Problem  string
 	Doubtful bool
 	// Locked is the thumbprint of a certificate without which SQL Server shows none of the file's headers, or empty.
@@ -31,8 +31,8 @@ type File struct {
 
 // Header is one backup set in a file.
 type Header struct {
-	// Set has neither ID nor Files. Its times have the digits of the source's clock. Kind is empty for a backup of single files
-	// or filegroups.
+	// Set has neither ID nor Files. Its times have the digits of the source's clock. Kind is empty for a backup of
+	// single files or filegroups.
 	chain.Set
 	// Name is the NAME of the BACKUP statement, and Source the server that ran it.
 	Name, Source string
@@ -40,15 +40,15 @@ type Header struct {
 	Binding string
 	// Stored is the size of the set in all its stripes.
 	Stored int64
-	// Inexact is true if Stored cannot prove that a file is cut short: for a compressed backup or a snapshot, where its meaning
-	// is not documented, and for a set that SQL Server has verified or needs a certificate for.
+	// Inexact is true if Stored cannot prove that a file is cut short: for a compressed backup or a snapshot, where its
+	// meaning is not documented, and for a set that SQL Server has verified or needs a certificate for.
 	Inexact bool
 	// Offline is true for a log backup WITH NORECOVERY, which has closed the source.
 	Offline bool
 	// Contained and ReadOnly describe the database.
 	Contained, ReadOnly bool
-	// Containers are the folders of FILESTREAM or of memory-optimized tables, which a header does not tell apart. Catalogs are
-	// those of full-text search.
+	// Containers are the folders of FILESTREAM or of memory-optimized tables, which a header does not tell apart.
+	// Catalogs are those of full-text search.
 	Containers, Catalogs []string
 	// Refused says why SQL Server has not restored the set from this file.
 	Refused string
@@ -89,8 +89,8 @@ func (f *File) stated(position int) (n int64) {
 	return n / int64(max(f.Stripes, 1))
 }
 
-// Explained reports whether the sets that are known account for the file's size. If not, it has more of them. A small set can
-// still hide behind a large one.
+// Explained reports whether the sets that are known account for the file's size. If not, it has more of them. A small
+// set can still hide behind a large one.
 func (f *File) Explained() bool {
 	const slack = 256 << 10
 	stated := f.stated(math.MaxInt)

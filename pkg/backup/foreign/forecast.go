@@ -9,14 +9,18 @@ import (
 // mostPatterns bounds the work for files whose names have nothing in common.
 const mostPatterns = 32
 
-// namedLikeOthers returns the test for a file whose name clearly belongs to another database: it is that of a file of this one, with
-// another name in each place of this one's.
+// namedLikeOthers returns the test for a file whose name clearly belongs to another database: it is that of a file of
+// this one, with another name in each place of this one's.
 func namedLikeOthers(files []*File, name string) func(*File) bool {
 	name = strings.ToLower(name)
 	inSeries := kindWords.Replace(name)
 	var patterns []string
 	for _, f := range files {
-		if p := f.Hint.series; inSeries != "" && len(patterns) < mostPatterns && hasWord(f.Hint.lower, name) && strings.Contains(p, inSeries) && !slices.Contains(patterns, p) {
+		if p := f.Hint.series; inSeries != "" &&
+			len(patterns) < mostPatterns &&
+			hasWord(f.Hint.lower, name) &&
+			strings.Contains(p, inSeries) &&
+			!slices.Contains(patterns, p) {
 			patterns = append(patterns, p)
 		}
 	}
@@ -25,7 +29,9 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 			parts := strings.Split(pattern, inSeries)
 			series := f.Hint.series
 			length := len(inSeries) + (len(series)-len(pattern))/(len(parts)-1)
-			return length > 0 && len(parts[0])+length <= len(series) && strings.Join(parts, series[len(parts[0]):][:length]) == series
+			return length > 0 &&
+				len(parts[0])+length <= len(series) &&
+				strings.Join(parts, series[len(parts[0]):][:length]) == series
 		})
 	}
 }
@@ -62,6 +68,8 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 			o.Unread--
 		}
 	}
-	o.Costly = o.NewerBytes > slices.MaxFunc(s.ours, func(a, b *File) int { return cmp.Compare(a.Bytes, b.Bytes) }).Bytes/spareShare
+	o.Costly = o.NewerBytes > slices.MaxFunc(s.ours, func(a, b *File) int {
+		return cmp.Compare(a.Bytes, b.Bytes)
+	}).Bytes/spareShare
 	return o
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// history is the backups of one database, the newest last. Its identity is the recovery fork: the replicas of a group share that,
-// a rename keeps it, and a restored copy gets its own. The family alone does not tell a copy from its original.
+// history is the backups of one database, the newest last. Its identity is the recovery fork: the
+// replicas of a group share that, a rename keeps it, and a restored copy gets its own. The family alone
+// does not tell a copy from its original.
 type history []*Backup
 
 func (h history) newest() *Backup { return h[len(h)-1] }
@@ -60,8 +61,8 @@ func (h history) split(key func(*Backup) string) (parts []history) {
 	return parts
 }
 
-// oneDatabase reports whether each change of name within a fork is a rename. Database files that were copied and attached can
-// have the fork of their original.
+// oneDatabase reports whether each change of name within a fork is a rename. Database files that were copied and
+// attached can have the fork of their original.
 func (h history) oneDatabase() bool {
 	for i := 1; i < len(h); i++ {
 		if !strings.EqualFold(h[i-1].Database, h[i].Database) && !h[i:].continues(h[:i]) {
@@ -71,10 +72,12 @@ func (h history) oneDatabase() bool {
 	return true
 }
 
-// continues reports whether backups were taken later of the same database on the same server, and go on with the earlier chain.
+// continues reports whether backups were taken later of the same database on the same server, and go on
+// with the earlier chain.
 func (h history) continues(earlier history) bool {
 	first, end := h[0], earlier.newest()
-	if first.Finished < end.Finished || !earlier.has(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
+	if first.Finished < end.Finished ||
+		!earlier.has(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
 		return false
 	}
 	truncates := func(b *Backup) bool { return b.Kind == chain.Log && !b.CopyOnly }
@@ -90,8 +93,8 @@ func (h history) continues(earlier history) bool {
 	return false
 }
 
-// replaces reports whether a fork has taken the place of a history, by a restore or a forced failover: one of its servers went
-// on under the same name, and the older fork has no later backup.
+// replaces reports whether a fork has taken the place of a history, by a restore or a forced failover: one of its
+// servers went on under the same name, and the older fork has no later backup.
 func (h history) replaces(older history) bool {
 	first, end := h[0], older.newest()
 	return first.Family == end.Family && first.Database == end.Database && end.Finished <= first.Finished &&
@@ -124,10 +127,12 @@ func (h history) notes() []string {
 		a := h[i-1]
 		b := h[i]
 		if !strings.EqualFold(a.Database, b.Database) {
-			renamed = fmt.Sprintf("%s was renamed to %s before the backup in %s; the backups of both names count", a.Database, b.Database, b.File)
+			renamed = fmt.Sprintf("%s was renamed to %s before the backup in %s; the backups of both names count",
+				a.Database, b.Database, b.File)
 		}
 		if a.LastFork != b.LastFork {
-			forked = fmt.Sprintf("%s was restored on %s, or had a forced failover, before the backup in %s; the import lacks the commits that this has undone. "+
+			forked = fmt.Sprintf("%s was restored on %s, or had a forced failover, before the backup in %s; "+
+				"the import lacks the commits that this has undone. "+
 				"For the earlier state, import only the files up to %s", b.Database, b.Source, b.File, a.File)
 		}
 	}

@@ -24,18 +24,34 @@ func List(ctx context.Context, s store.Store, path string) (files []File, _ erro
 			return nil, err
 		}
 		if len(files) == mostFiles {
-			return nil, &store.Error{Reason: store.ReasonTooLarge, Message: fmt.Sprintf("the source has more than %d files", mostFiles), Remedy: "name a folder with fewer in importFrom.path"}
+			return nil, &store.Error{
+				Reason:  store.ReasonTooLarge,
+				Message: fmt.Sprintf("the source has more than %d files", mostFiles),
+				Remedy:  "name a folder with fewer in importFrom.path",
+			}
 		}
-		files = append(files, File{Key: object.Key, Name: strings.TrimPrefix(object.Key, prefix), Bytes: object.Size, Modified: object.Modified})
+		files = append(files, File{
+			Key:      object.Key,
+			Name:     strings.TrimPrefix(object.Key, prefix),
+			Bytes:    object.Size,
+			Modified: object.Modified,
+		})
 		folders[object.Key[:max(strings.LastIndex(object.Key, "/"), 0)]] = true
 	}
 	if len(files) > 0 || path == "" {
 		// Some tools and stores keep an empty object for each folder.
-		return slices.DeleteFunc(files, func(f File) bool { return f.Bytes == 0 && folders[strings.TrimSuffix(f.Key, "/")] }), nil
+		return slices.DeleteFunc(files, func(f File) bool {
+			return f.Bytes == 0 && folders[strings.TrimSuffix(f.Key, "/")]
+		}), nil
 	}
 	object, err := s.Stat(ctx, path)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
-	return []File{{Key: path, Name: path[strings.LastIndex(path, "/")+1:], Bytes: object.Size, Modified: object.Modified}}, err
+	return []File{{
+		Key:      path,
+		Name:     path[strings.LastIndex(path, "/")+1:],
+		Bytes:    object.Size,
+		Modified: object.Modified,
+	}}, err
 }

@@ -19,9 +19,13 @@ type Hint struct {
 }
 
 var (
-	stampInName = regexp.MustCompile(`(20\d\d)[-_./]?(\d\d)[-_./]?(\d\d)(?:[-_.t ]?(\d\d)[-_.:]?(\d\d)[-_.:]?(\d\d)?)?[-_\d]*`)
-	lastNumber  = regexp.MustCompile(`\d+(\.\w+)?$`)
-	kindWords   = strings.NewReplacer("differential", "", "diff", "", "dif", "", "full", "", "logs", "", "log", "", "trn", "", "bak", "")
+	stampInName = regexp.MustCompile(
+		`(20\d\d)[-_./]?(\d\d)[-_./]?(\d\d)(?:[-_.t ]?(\d\d)[-_.:]?(\d\d)[-_.:]?(\d\d)?)?[-_\d]*`,
+	)
+	lastNumber = regexp.MustCompile(`\d+(\.\w+)?$`)
+	kindWords  = strings.NewReplacer(
+		"differential", "", "diff", "", "dif", "", "full", "", "logs", "", "log", "", "trn", "", "bak", "",
+	)
 )
 
 // HintOf reads a name with its folders, as maintenance plans, log shipping and common scripts write it.

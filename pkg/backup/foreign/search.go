@@ -29,8 +29,8 @@ type Search struct {
 	Last            *chain.Set
 	// All reads every file.
 	All bool
-	// TrustNames spares the newer files that are named like another database's backups. Follow does too, because the next log or the
-	// cutover shows a backup that is missing.
+	// TrustNames spares the newer files that are named like another database's backups. Follow does too, because the
+	// next log or the cutover shows a backup that is missing.
 	TrustNames, Follow bool
 }
 
@@ -61,7 +61,11 @@ func (q Search) Step(files []File) Reading {
 		f := &files[i]
 		s.files = append(s.files, f)
 		s.byKey[f.Key] = f
-		s.stampsLie = s.stampsLie || (!f.Hint.stamp.IsZero() && slices.ContainsFunc(f.Headers, func(h Header) bool { return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack }))
+		s.stampsLie = s.stampsLie ||
+			(!f.Hint.stamp.IsZero() &&
+				slices.ContainsFunc(f.Headers, func(h Header) bool {
+					return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack
+				}))
 	}
 	s.sort()
 	d, _ := c.Choose(q.Wanted, q.NewName)
@@ -72,7 +76,8 @@ func (q Search) Step(files []File) Reading {
 	if rest := unread(s.files, nil); len(r.Next) == 0 && q.All {
 		r.Next = rest
 	} else if len(rest) > 0 {
-		r.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older backups or other databases%s. "+
+		r.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older backups or "+
+			"other databases%s. "+
 			"If names can mislead, import with --read-all (importFrom.readAll)", len(rest), len(files), r.Note)
 	}
 	return r
@@ -103,14 +108,17 @@ func (s *search) began(set *chain.Set) time.Time {
 
 // unread returns the files that are not read yet and match. A nil function matches all.
 func unread(files []*File, match func(*File) bool) []*File {
-	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.Unread || (match != nil && !match(f)) })
+	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
+		return !f.Unread || (match != nil && !match(f))
+	})
 }
 
 func (s *search) since(at time.Time) func(*File) bool {
 	return func(f *File) bool { return !s.latest(f).Before(at) }
 }
 
-// findOurs takes the files that have the database's name, or are named like one with its backups. If no file has the name, it takes all.
+// findOurs takes the files that have the database's name, or are named like one with its backups. If no
+// file has the name, it takes all.
 func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	name = strings.ToLower(withoutPadding(name))
 	series := map[string]bool{}
@@ -136,7 +144,11 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	name := cmp.Or(NameIn(s.Wanted), s.NewName)
 	// That the files have only one database is certain only when all are read, or all have its name.
-	guessed := s.Last == nil && len(c.fitting(name)) == 0 && slices.ContainsFunc(s.files, func(f *File) bool { return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name)) })
+	guessed := s.Last == nil &&
+		len(c.fitting(name)) == 0 &&
+		slices.ContainsFunc(s.files, func(f *File) bool {
+			return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name))
+		})
 	named := s.findOurs(c, d, name)
 	plan, _ := d.Plan()
 	if s.Last != nil {
@@ -156,7 +168,10 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	for _, b := range d.backups {
 		if last.LastLSN.Less(b.LastLSN) {
 			r.use(&b.Set)
-			lacksBase = lacksBase || (s.Last == nil && b.Kind == chain.Differential && (d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes))
+			lacksBase = lacksBase ||
+				(s.Last == nil &&
+					b.Kind == chain.Differential &&
+					(d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes))
 		}
 	}
 	switch rest := unread(s.ours, nil); {
@@ -183,7 +198,8 @@ func (r *Reading) use(set *chain.Set) {
 	}
 }
 
-// upToData returns the first files, up to one that may be a data backup. With many backups it returns more, so that steps stay few.
+// upToData returns the first files, up to one that may be a data backup. With many backups it returns
+// more, so that steps stay few.
 func upToData(files []*File, backups int) []*File {
 	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.log }); i >= 0 {
 		return files[:min(max(i+1, backups/50), len(files))]
@@ -223,7 +239,8 @@ func (s *search) after(base time.Time, gap bool) []*File {
 	if len(next) > 0 {
 		return next
 	}
-	// A series that begins after the data backup can be a manual backup, or the database under a new name. Its smallest file tells.
+	// A series that begins after the data backup can be a manual backup, or the database under a new
+	// name. Its smallest file tells.
 	smallest := map[string]*File{}
 	for _, f := range s.files {
 		series := f.Hint.series
@@ -247,8 +264,8 @@ func (s *search) spared(c *Catalog, name string) func(*File) bool {
 	}
 }
 
-// suspects returns the files that may be newer than a plan's last one, and a clause that counts them. It takes those that are spared,
-// or were only copied later with many others, as far as the spare bytes go.
+// suspects returns the files that may be newer than a plan's last one, and a clause that counts them. It takes those
+// that are spared, or were only copied later with many others, as far as the spare bytes go.
 func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File) bool) (next []*File, clause string) {
 	spare := plan.Bytes() + plan.Bytes()/spareShare
 	for _, f := range s.files {

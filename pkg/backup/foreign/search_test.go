@@ -17,10 +17,12 @@ type layout func(database, kind string, at time.Time) string
 var extensions = map[string]string{"FULL": ".bak", "DIFF": ".bak", "LOG": ".trn"}
 
 func byFolders(database, kind string, at time.Time) string {
-	return fmt.Sprintf("SQL01/%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s", database, kind, at.Format("20060102_150405")) + extensions[kind]
+	return fmt.Sprintf("SQL01/%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s", database, kind, at.Format("20060102_150405")) +
+		extensions[kind]
 }
 
-// schedule returns weekly full, daily differential and hourly log backups of five databases. The last file is the newest of db1.
+// schedule returns weekly full, daily differential and hourly log backups of five databases. The last
+// file is the newest of db1.
 func schedule(name layout, hours int) (files []File) {
 	for n, database := range []string{"HR", "db10", "db2", "Web", "db1"} {
 		var base string
@@ -65,7 +67,14 @@ func searched(q Search, source []File) (o outcome) {
 	held := map[string]bool{}
 	for i, f := range source {
 		f.Hint = HintOf(f.Name)
-		files[i], truth[f.Key] = File{Key: f.Key, Name: f.Name, Bytes: f.Bytes, Modified: f.Modified, Hint: f.Hint, Unread: true}, f
+		files[i], truth[f.Key] = File{
+			Key:      f.Key,
+			Name:     f.Name,
+			Bytes:    f.Bytes,
+			Modified: f.Modified,
+			Hint:     f.Hint,
+			Unread:   true,
+		}, f
 	}
 	var bytes int64
 	for more := true; more; {
@@ -113,8 +122,11 @@ func TestSearch_ReadsLittleMoreThanItRestores(t *testing.T) {
 				}
 			}
 			o := searched(Search{Wanted: "db1"}, files)
-			t.Logf("%s, %d hours, copied at once %t: %d of %d files, %.3f", name, hours, copied, o.read, len(files), o.ratio)
-			if o.last != files[len(files)-1].Key || o.ratio > 1.2 || !strings.HasPrefix(o.note, fmt.Sprint(len(files)-o.read, " of ")) {
+			t.Logf("%s, %d hours, copied at once %t: %d of %d files, %.3f",
+				name, hours, copied, o.read, len(files), o.ratio)
+			if o.last != files[len(files)-1].Key ||
+				o.ratio > 1.2 ||
+				!strings.HasPrefix(o.note, fmt.Sprint(len(files)-o.read, " of ")) {
 				t.Errorf("%s, %d hours: %+v", name, hours, o)
 			}
 		}
@@ -149,7 +161,8 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 		},
 		"dates that run backwards": func(files []File) {
 			for i, f := range files {
-				files[i].Name, files[i].Modified = byFolders(f.Headers[0].Database, "FULL", night.Add(hours*time.Hour-f.Modified.Sub(night))), night.AddDate(0, 1, 0)
+				files[i].Name, files[i].Modified = byFolders(f.Headers[0].Database, "FULL",
+					night.Add(hours*time.Hour-f.Modified.Sub(night))), night.AddDate(0, 1, 0)
 			}
 		},
 	} {
@@ -163,10 +176,13 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 	files := schedule(byFolders, hours)
 	rename(1, asHR)(files)
 	last := files[len(files)-1]
-	if o := searched(Search{Wanted: "db1", TrustNames: true}, files); !strings.Contains(o.note, "older than 1 of them, such as "+last.Name) {
+	if o := searched(Search{Wanted: "db1", TrustNames: true}, files); !strings.Contains(o.note,
+		"older than 1 of them, such as "+last.Name) {
 		t.Errorf("a large last backup among others is not named: %+v", o)
 	}
-	if o := searched(Search{Wanted: "db1", All: true}, files); o.last != last.Key || o.read != len(files) || o.note != "" {
+	if o := searched(Search{Wanted: "db1", All: true}, files); o.last != last.Key ||
+		o.read != len(files) ||
+		o.note != "" {
 		t.Errorf("all files: %+v", o)
 	}
 }
@@ -194,16 +210,28 @@ func TestForecastOf_NamesWhatASearchSpares(t *testing.T) {
 	if o.Unread != 24 || len(o.Newer) != 4 || !o.Costly || !strings.Contains(o.Newer[0], "/HR/") {
 		t.Errorf("%+v", o)
 	}
-	if trusted, plain := searched(Search{Wanted: "db1", TrustNames: true}, files), searched(Search{Wanted: "db1"}, files); trusted.ratio != 1 || trusted.read != len(files)-o.Unread || plain.read != trusted.read+len(o.Newer) {
+	if trusted, plain := searched(Search{Wanted: "db1", TrustNames: true}, files),
+		searched(Search{Wanted: "db1"}, files); trusted.ratio != 1 ||
+		trusted.read != len(files)-o.Unread ||
+		plain.read != trusted.read+len(o.Newer) {
 		t.Errorf("with trust %+v, without %+v", trusted, plain)
 	}
 	if o := ForecastOf(schedule(byFolders, 30), "db1"); len(o.Newer) != 4 || o.Costly {
 		t.Errorf("with small logs: %+v", o)
 	}
 	for other, want := range map[string]int{
-		"Web/Web_20261227.bak": 1, "w/w_20261227.trn": 1, "Web/HR_20261227.bak": 0, "Web_20261227.bak": 0, "Catalog_old/Catalog_old_20261227.bak": 0, "/_20261227.bak": 0, "x": 0,
+		"Web/Web_20261227.bak":                 1,
+		"w/w_20261227.trn":                     1,
+		"Web/HR_20261227.bak":                  0,
+		"Web_20261227.bak":                     0,
+		"Catalog_old/Catalog_old_20261227.bak": 0,
+		"/_20261227.bak":                       0,
+		"x":                                    0,
 	} {
-		if o := ForecastOf([]File{{Name: "Catalog/Catalog_20261226.bak"}, {Name: other}}, "Catalog"); len(o.Newer) != want {
+		if o := ForecastOf([]File{
+			{Name: "Catalog/Catalog_20261226.bak"},
+			{Name: other},
+		}, "Catalog"); len(o.Newer) != want {
 			t.Errorf("%s: %+v", other, o)
 		}
 	}
@@ -216,16 +244,17 @@ func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 		t.Errorf("one of several databases was taken: %+v", o)
 	}
 	at := night.AddDate(0, 0, 9)
-	files = append(files, file(strings.ReplaceAll(byFolders("db1", "FULL", at), "SQL01", "SQL02"), chain.Full, 999, 0, func(f *File) {
-		h := &f.Headers[0]
-		h.Database = "db1"
-		h.Family = "db1"
-		h.Source = "SQL02"
-		h.FirstFork = "2"
-		h.LastFork = "2"
-		h.Start = at
-		h.Finish = at
-	}))
+	files = append(files,
+		file(strings.ReplaceAll(byFolders("db1", "FULL", at), "SQL01", "SQL02"), chain.Full, 999, 0, func(f *File) {
+			h := &f.Headers[0]
+			h.Database = "db1"
+			h.Family = "db1"
+			h.Source = "SQL02"
+			h.FirstFork = "2"
+			h.LastFork = "2"
+			h.Start = at
+			h.Finish = at
+		}))
 	if o := searched(Search{Wanted: "db1"}, files); o.last != "" {
 		t.Errorf("a copy was taken for its original: %+v", o)
 	}
@@ -235,7 +264,11 @@ func TestSearch_AfterARestart_SkipsWhatIsApplied(t *testing.T) {
 	t.Parallel()
 	files := schedule(byFolders, 9*24)
 	d, _ := NewCatalog(slices.Clone(files)).Choose("db1", "")
-	if o := searched(Search{Wanted: "db1", Follow: true, Last: &d.Backup(files[len(files)-3].Key).Set}, files); o.read != 3 {
+	if o := searched(Search{
+		Wanted: "db1",
+		Follow: true,
+		Last:   &d.Backup(files[len(files)-3].Key).Set,
+	}, files); o.read != 3 {
 		t.Errorf("%+v", o)
 	}
 }

@@ -17,11 +17,13 @@ type Situation struct {
 	// Commands builds the commands in remedies.
 	Commands advice.Server
 	Slots    Slots
-	// Free is the space into which transaction logs can grow, and SpoolFree and SpoolTotal describe the volume of the spool, in bytes.
+	// Free is the space into which transaction logs can grow, and SpoolFree and SpoolTotal describe the
+	// volume of the spool, in bytes.
 	Free, SpoolFree, SpoolTotal int64
 	// Store is the failure of the store, if it has one.
 	Store Failure
-	// Backlog is true if log backups leave the spool more slowly than they come. Conflict is true if the archive is another server's.
+	// Backlog is true if log backups leave the spool more slowly than they come. Conflict is true if the
+	// archive is another server's.
 	Backlog, Conflict bool
 	// Encrypts is true if new backups are encrypted. Held is true if they must be, and cannot be yet.
 	Encrypts, Held bool
@@ -65,13 +67,14 @@ func (w Why) String() string {
 }
 
 const (
-	// HolePatience is how long a hole can close by an upload from another replica, and bridgeEvery the least time between two
-	// data backups for that purpose (B3).
+	// HolePatience is how long a hole can close by an upload from another replica, and bridgeEvery the least time
+	// between two data backups for that purpose (B3).
 	HolePatience = 2 * time.Minute
 	bridgeEvery  = time.Hour
 	// linePatience replaces HolePatience if a term document is missing.
 	linePatience = 30 * time.Second
-	// Above fillingPercent a log is backed up at once, and above fullPercent a data backup that holds it is canceled (B8).
+	// Above fillingPercent a log is backed up at once, and above fullPercent a data backup that holds it
+	// is canceled (B8).
 	fillingPercent, fullPercent = 70, 90
 	// discardPercent is the use of its files above which a log is discarded.
 	discardPercent = 50
@@ -81,7 +84,8 @@ const (
 	seedingLead, seedingPatience = 2 * time.Minute, 5 * time.Minute
 )
 
-// due reports whether a backup that began at last must be taken again. One from the future proves that the clock went back.
+// due reports whether a backup that began at last must be taken again. One from the future proves that
+// the clock went back.
 func due(last, slot, now time.Time) bool {
 	return last.Before(slot) || last.After(now.Add(time.Minute))
 }
@@ -117,7 +121,10 @@ func (d *Database) NeedsNoLog() bool {
 // OwesEncrypted reports whether the newest full backup is not encrypted as new ones are.
 func (d *Database) OwesEncrypted(s Situation) bool {
 	h := d.History
-	return h != nil && !h.Empty() && d.State == "" && ((s.Encrypts && !h.Full.Encrypted) || (d.DeclaredTDE && !h.Full.TDE))
+	return h != nil &&
+		!h.Empty() &&
+		d.State == "" &&
+		((s.Encrypts && !h.Full.Encrypted) || (d.DeclaredTDE && !h.Full.TDE))
 }
 
 // SeedingEnds reports whether a seeding with so many bytes left, at a rate in bytes a second, is about to end.
@@ -125,7 +132,9 @@ func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/
 
 // awaitsCopy reports whether a log backup waits, because it could free log that a seeded copy needs to join (Msg 1412).
 func (d *Database) awaitsCopy(s Situation) bool {
-	return d.SeedingEnds && d.Log.Percent(s.Free) < fillingPercent && s.Now.Sub(d.seedingEndsSince).Abs() < seedingPatience
+	return d.SeedingEnds &&
+		d.Log.Percent(s.Free) < fillingPercent &&
+		s.Now.Sub(d.seedingEndsSince).Abs() < seedingPatience
 }
 
 // owesFirstLogOfTerm reports whether this primary has yet to continue the log backups of an earlier one. Another
@@ -152,7 +161,13 @@ func (d *Database) spoolIsFull(s Situation) bool {
 // NextDataBackup says which full or differential backup is to be taken now.
 func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 	h := d.History
-	if s.Mode != backup.ModeManaged || s.Held || d.State != "" || h == nil || d.DataUnderway || s.Store.Failing() || d.DataFailure.Waits(s.Now) {
+	if s.Mode != backup.ModeManaged ||
+		s.Held ||
+		d.State != "" ||
+		h == nil ||
+		d.DataUnderway ||
+		s.Store.Failing() ||
+		d.DataFailure.Waits(s.Now) {
 		return Choice{}, false
 	}
 	switch {
@@ -182,8 +197,8 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 	return Choice{}, false
 }
 
-// FullBackup is a full backup that leaves the differentials of other software their base (B7). Those of the system databases
-// are for people, and never become a base.
+// FullBackup is a full backup that leaves the differentials of other software their base (B7). Those of the system
+// databases are for people, and never become a base.
 func (d *Database) FullBackup(s Situation, why Why) Choice {
 	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.foreignDifferentials(s), Why: why}
 }
@@ -196,22 +211,31 @@ func (d *Database) smallest(s Situation, why Why) Choice {
 	return Choice{Database: d, Kind: chain.Differential, Why: why}
 }
 
-// needsBridge is B3. Each fork of a forced term counts as a hole, because SQL Server may refuse a log that crosses it. The term has
-// a second one if its primary is promoted again.
+// needsBridge is B3. Each fork of a forced term counts as a hole, because SQL Server may refuse a log that crosses it.
+// The term has a second one if its primary is promoted again.
 func (d *Database) needsBridge(s Situation) bool {
 	last := d.History.lastData()
 	log := d.History.Log
-	forked := d.Grouped && s.Forced != nil && log.Epoch == s.Forced.Epoch && log.Start.After(last.Start) && log.Fork != last.Fork
-	if s.omits("B3") || (s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork)) || d.LogsPaused(s) {
+	forked := d.Grouped &&
+		s.Forced != nil &&
+		log.Epoch == s.Forced.Epoch &&
+		log.Start.After(last.Start) &&
+		log.Fork != last.Fork
+	if s.omits("B3") ||
+		(s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork)) ||
+		d.LogsPaused(s) {
 		return false
 	}
 	// The log comes first: one that crosses two forks does not show the first, so it cannot follow a backup on that.
 	logged := !d.HasLogs() || !d.LastLog.At.IsZero() || d.LogFailure.Failing() || s.Now.Sub(d.SeenSince) >= HolePatience
-	return forked || (d.forcedSince(s, last) && logged) || last.Start.Before(d.Lost) || (!d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.patience())
+	return forked ||
+		(d.forcedSince(s, last) && logged) ||
+		last.Start.Before(d.Lost) ||
+		(!d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.patience())
 }
 
-// patience is how long the hole may close by itself. No moment of that time can be restored if it does not, and an unproven line
-// rarely does.
+// patience is how long the hole may close by itself. No moment of that time can be restored if it does not, and an
+// unproven line rarely does.
 func (d *Database) patience() time.Duration {
 	if h := d.History.Hole; h != nil && h.Reason == chain.BrokenLine {
 		return linePatience
@@ -223,9 +247,12 @@ func (d *Database) forcedSince(s Situation, m Mark) bool {
 	return d.Grouped && s.Forced != nil && m.Epoch < s.Forced.Epoch
 }
 
-// owesFull reports whether the full backup after a forced failover is due: at the next slot for a differential, or after a day.
+// owesFull reports whether the full backup after a forced failover is due: at the next slot for a
+// differential, or after a day.
 func (d *Database) owesFull(s Situation) bool {
-	return !s.omits("B3") && d.forcedSince(s, d.History.Full) && (s.Slots.Differential.After(s.Forced.Since) || s.Now.Sub(s.Forced.Since) >= day)
+	return !s.omits("B3") &&
+		d.forcedSince(s, d.History.Full) &&
+		(s.Slots.Differential.After(s.Forced.Since) || s.Now.Sub(s.Forced.Since) >= day)
 }
 
 // Took records a backup that has succeeded. endBefore is the end of the log in the facts on which it was chosen.

@@ -69,7 +69,8 @@ type Database struct {
 	LacksProvenFull bool
 	// provenFullAt is when a full backup was last taken for that reason.
 	provenFullAt time.Time
-	// Renamed is true if the database had another name a moment ago. Its log chain continues under that name's full backup.
+	// Renamed is true if the database had another name a moment ago. Its log chain continues under that
+	// name's full backup.
 	Renamed bool
 	// DataUnderway is true from the start of a full or differential backup until the store has it.
 	DataUnderway bool
@@ -82,14 +83,16 @@ type Database struct {
 	Lost time.Time
 	// Restored is when a restore on this server created it. Its earlier backups belong to another line.
 	Restored time.Time
-	// Bridged is when a data backup was last taken to close a hole, and Restarted when one failed to start the log chain.
+	// Bridged is when a data backup was last taken to close a hole, and Restarted when one failed to
+	// start the log chain.
 	Bridged, Restarted      time.Time
 	LogFailure, DataFailure Failure
 	// BridgedFork is the recovery fork of the backup at Bridged.
 	BridgedFork string
 	// least is what the next data backup of a kind takes at least.
 	least map[chain.Kind]Cost
-	// seedingEndsSince is when SeedingEnds first held after the last log backup, so a series of seedings delays one only once.
+	// seedingEndsSince is when SeedingEnds first held after the last log backup, so a series of seedings
+	// delays one only once.
 	seedingEndsSince time.Time
 	// stoppedAt is when a seeding last had nearly filled the log, whose capacity was stoppedRoom.
 	stoppedAt   time.Time
@@ -130,11 +133,14 @@ func (d *Database) Observe(f Facts, at time.Time) {
 	}
 }
 
-// unchanged reports whether the last log backup provably holds the whole log. The end of the log is compared with a reading
-// from before that backup: one from after it could include a commit that the backup lacks.
+// unchanged reports whether the last log backup provably holds the whole log. The end of the log is compared with a
+// reading from before that backup: one from after it could include a commit that the backup lacks.
 func (d *Database) unchanged() bool {
 	end := d.Log.End
-	return d.State == "" && !end.IsZero() && d.NextLog == d.LastLog.Last && (end.Less(d.NextLog) || end == d.LastLog.EndBefore)
+	return d.State == "" &&
+		!end.IsZero() &&
+		d.NextLog == d.LastLog.Last &&
+		(end.Less(d.NextLog) || end == d.LastLog.EndBefore)
 }
 
 // HasLogs reports whether the database is meant to have log backups.

@@ -26,8 +26,8 @@ type Span struct {
 	Current bool
 }
 
-// restorable returns a time in which every moment can be restored. The moments before a data backup need the next log backup. If
-// that does not come within the tolerance, the data backup alone is the better answer.
+// restorable returns a time in which every moment can be restored. The moments before a data backup need the next log
+// backup. If that does not come within the tolerance, the data backup alone is the better answer.
 func (h *History) restorable(tolerance time.Duration) (from, until time.Time) {
 	switch s := h.Span; {
 	case s.Current:
@@ -48,7 +48,8 @@ type Mark struct {
 	Raw int64
 	// Damaged is true for a backup that no restore uses.
 	Damaged bool
-	// Encrypted is true for a backup that SQL Server has encrypted, and TDE for one of a database that was wholly encrypted.
+	// Encrypted is true for a backup that SQL Server has encrypted, and TDE for one of a database that
+	// was wholly encrypted.
 	Encrypted, TDE bool
 }
 
@@ -58,8 +59,16 @@ func MarkOf(s *chain.Set) Mark {
 		return Mark{}
 	}
 	return Mark{
-		Start: s.Start, Finish: s.Finish, Last: s.LastLSN, Bytes: s.Bytes(), Raw: s.RawBytes, Epoch: s.Epoch, Fork: s.LastFork, Damaged: s.Damaged,
-		Encrypted: s.Encryptor != "", TDE: s.TDE != "" && !s.PartlyTDE,
+		Start:     s.Start,
+		Finish:    s.Finish,
+		Last:      s.LastLSN,
+		Bytes:     s.Bytes(),
+		Raw:       s.RawBytes,
+		Epoch:     s.Epoch,
+		Fork:      s.LastFork,
+		Damaged:   s.Damaged,
+		Encrypted: s.Encryptor != "",
+		TDE:       s.TDE != "" && !s.PartlyTDE,
 	}
 }
 

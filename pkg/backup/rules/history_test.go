@@ -13,7 +13,11 @@ func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 	for damaged, want := range map[bool]time.Time{false: then.Add(time.Hour), true: then} {
 		var d Database
 		d.LastLog.Last = next
-		d.SetHistory(History{Until: then, Full: Mark{Start: then}, Log: MarkOf(&chain.Set{LastLSN: next, Damaged: damaged})}, then)
+		d.SetHistory(History{
+			Until: then,
+			Full:  Mark{Start: then},
+			Log:   MarkOf(&chain.Set{LastLSN: next, Damaged: damaged}),
+		}, then)
 		facts := Facts{NextLog: next}
 		facts.Log.End = chain.NewLSN(35, 8, 1)
 		if d.Observe(facts, then.Add(time.Hour)); !d.History.Until.Equal(want) {

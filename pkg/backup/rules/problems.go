@@ -47,9 +47,13 @@ func (d *Database) missing(s Situation) backup.Problem {
 		return backup.Problem{}
 	}
 	return d.withLog(s, backup.Problem{
-		Severity: backup.SeverityMissing, Reason: ReasonLogNotBackedUp, Since: d.Growth.Moved.Add(day),
-		Message: "the transaction log of " + d.Name + " grows and has not been backed up for more than a day; writes fail when it is full",
-		Remedy:  "set spec.backup.store, or schedule log backups with other software, or set spec.backup.mode to DiscardLog",
+		Severity: backup.SeverityMissing,
+		Reason:   ReasonLogNotBackedUp,
+		Since:    d.Growth.Moved.Add(day),
+		Message: "the transaction log of " + d.Name +
+			" grows and has not been backed up for more than a day; writes fail when it is full",
+		Remedy: "set spec.backup.store, or schedule log backups with other software, " +
+			"or set spec.backup.mode to DiscardLog",
 	})
 }
 
@@ -64,13 +68,18 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 	case d.late(s) && !d.settles(s):
 		cause.Severity = backup.SeverityFailing
 		cause.Since = h.Until
-		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s", d.Name, humanize.RFC3339(h.Until), cause.Message)
+		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
+			d.Name, humanize.RFC3339(h.Until), cause.Message)
 		return d.withLog(s, cause)
 	case h.Hole != nil:
 		return backup.Problem{
-			Severity: backup.SeverityNote, Reason: ReasonHole, Since: d.HoleSince,
-			Message: fmt.Sprintf("the backups of %s have a hole after %s: %s; the next full or differential backup closes it",
-				d.Name, humanize.RFC3339(h.Until), h.Hole.Reason.Cause()),
+			Severity: backup.SeverityNote,
+			Reason:   ReasonHole,
+			Since:    d.HoleSince,
+			Message: fmt.Sprintf(
+				"the backups of %s have a hole after %s: %s; the next full or differential backup closes it",
+				d.Name, humanize.RFC3339(h.Until), h.Hole.Reason.Cause(),
+			),
 		}
 	case d.LogFailure.Failing():
 		return d.LogFailure.Problem(backup.SeverityNote)
@@ -82,7 +91,11 @@ func (d *Database) whyNoLogs(s Situation) backup.Problem {
 	blocked := d.History.Hole != nil || d.NextLog.IsZero()
 	switch {
 	case d.State != "":
-		return backup.Problem{Reason: ReasonNotOnline, Message: "it is " + d.State, Remedy: "read the error log: " + s.Commands.Logs()}
+		return backup.Problem{
+			Reason:  ReasonNotOnline,
+			Message: "it is " + d.State,
+			Remedy:  "read the error log: " + s.Commands.Logs(),
+		}
 	case s.Store.Failing():
 		return s.Store.Problem("")
 	case d.LogFailure.Failing():
@@ -90,11 +103,23 @@ func (d *Database) whyNoLogs(s Situation) backup.Problem {
 	case blocked && d.DataFailure.Failing():
 		return d.DataFailure.Problem("")
 	case blocked && !d.NextLog.IsZero():
-		return backup.Problem{Reason: ReasonHole, Message: d.History.Hole.Reason.Cause(), Remedy: "take a full backup: " + s.Commands.BackUp()}
+		return backup.Problem{
+			Reason:  ReasonHole,
+			Message: d.History.Hole.Reason.Cause(),
+			Remedy:  "take a full backup: " + s.Commands.BackUp(),
+		}
 	case blocked:
-		return backup.Problem{Reason: ReasonHole, Message: "its log chain is broken, as after SIMPLE recovery; the next full or differential backup starts a new one"}
+		return backup.Problem{
+			Reason: ReasonHole,
+			Message: "its log chain is broken, as after SIMPLE recovery; the next full or differential backup " +
+				"starts a new one",
+		}
 	}
-	return backup.Problem{Reason: ReasonLate, Message: "its log backups are late", Remedy: "read the instance manager's log: " + s.Commands.Logs()}
+	return backup.Problem{
+		Reason:  ReasonLate,
+		Message: "its log backups are late",
+		Remedy:  "read the instance manager's log: " + s.Commands.Logs(),
+	}
 }
 
 // dataProblem is about full and differential backups.
@@ -116,7 +141,8 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 		p.Message = d.Name + " has no full backup in the store and cannot be restored"
 		p.Since = d.SeenSince
 	case !h.Empty() && h.Full.Start.Before(s.Slots.Overdue):
-		p.Reason, p.Message = ReasonOverdue, fmt.Sprintf("the full backup of %s is overdue; the newest is from %s", d.Name, humanize.RFC3339(h.Full.Finish))
+		p.Reason, p.Message = ReasonOverdue, fmt.Sprintf("the full backup of %s is overdue; the newest is from %s",
+			d.Name, humanize.RFC3339(h.Full.Finish))
 	}
 	switch {
 	case p.Reason == "" && d.DataFailure.Failing():
@@ -129,7 +155,8 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 	return p
 }
 
-// conflict is B7. The sentence names the newest file only for a single backup: that of a job changes with each of its runs.
+// conflict is B7. The sentence names the newest file only for a single backup: that of a job changes with
+// each of its runs.
 func (d *Database) conflict(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
 	logs := d.Foreign.Logs
@@ -137,16 +164,21 @@ func (d *Database) conflict(s Situation) backup.Problem {
 	switch h := d.History; {
 	case s.Mode == backup.ModeExternal:
 	case d.LogsPaused(s):
-		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf("other software takes log backups of %s (%s), so the operator takes none", d.Name, logs.source(true))
+		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
+			"other software takes log backups of %s (%s), so the operator takes none", d.Name, logs.source(true),
+		)
 		p.Remedy = "stop that job, or set spec.backup.mode to External"
 	case s.Mode != backup.ModeManaged:
 	case d.foreignDifferentials(s):
 		p.Reason = ReasonForeignDiffs
-		p.Message = fmt.Sprintf("other software took differential backups of %s within 14 days (%s), so the operator takes copy-only full backups and no differentials",
+		p.Message = fmt.Sprintf("other software took differential backups of %s within 14 days (%s), "+
+			"so the operator takes copy-only full backups and no differentials",
 			d.Name, diffs.source(true))
 		p.Remedy = "stop that job, or add the database to spec.backup.excludedDatabases"
 	case logs.Count > 0 && s.Now.Sub(logs.Newest) < day && h != nil && !h.Empty() && logs.Newest.After(h.From):
-		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf("a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.source(false))
+		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
+			"a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.source(false),
+		)
 	}
 	return p
 }

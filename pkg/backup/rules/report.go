@@ -32,7 +32,8 @@ const (
 // ReasonCertificateDropped is the problem of a certificate that backups need and the server lacks.
 const ReasonCertificateDropped = "CertificateDropped"
 
-// settling is how long the first log backup under a new instance manager may take before the age of the last one counts.
+// settling is how long the first log backup under a new instance manager may take before the age of the
+// last one counts.
 const settling = time.Minute
 
 // Summarize describes the databases, with the problems in more. The caller adds what it knows about spool and store.
@@ -53,9 +54,13 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 	}
 	if s.Slots.Stretched {
 		problems = append(problems, backup.Problem{
-			Severity: backup.SeverityNote, Reason: ReasonStretched,
-			Message: fmt.Sprintf("log backups are taken every %s, because so many databases would exceed the daily limit", humanize.Duration(s.Slots.Interval)),
-			Remedy:  "raise spec.backup.maxLogBackupsPerDay or logIntervalSeconds, or move databases to another server",
+			Severity: backup.SeverityNote,
+			Reason:   ReasonStretched,
+			Message: fmt.Sprintf(
+				"log backups are taken every %s, because so many databases would exceed the daily limit",
+				humanize.Duration(s.Slots.Interval),
+			),
+			Remedy: "raise spec.backup.maxLogBackupsPerDay or logIntervalSeconds, or move databases to another server",
 		})
 	}
 	out.Problems, out.MoreProblems = worst(problems)
@@ -131,7 +136,9 @@ func (d *Database) settles(s Situation) bool { return s.Now.Sub(d.SeenSince) < s
 const mostText = 600
 
 func worst(problems []backup.Problem) (first []backup.Problem, more int) {
-	order := []backup.Severity{backup.SeverityMissing, backup.SeverityFailing, backup.SeverityConflict, backup.SeverityNote}
+	order := []backup.Severity{
+		backup.SeverityMissing, backup.SeverityFailing, backup.SeverityConflict, backup.SeverityNote,
+	}
 	rank := func(p backup.Problem) int {
 		if p.Reason == ReasonSimple {
 			return len(order)

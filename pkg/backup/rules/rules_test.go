@@ -18,7 +18,12 @@ var now = time.Date(2026, 12, 16, 14, 32, 0, 0, time.UTC)
 func lsn(block uint32) chain.LSN { return chain.NewLSN(37, block, 1) }
 
 func policy() backup.Policy {
-	return backup.Policy{Mode: backup.ModeManaged, Full: "0 1 * * 0", Differential: "0 1 * * 1-6", LogIntervalSeconds: 300}
+	return backup.Policy{
+		Mode:               backup.ModeManaged,
+		Full:               "0 1 * * 0",
+		Differential:       "0 1 * * 1-6",
+		LogIntervalSeconds: 300,
+	}
 }
 
 func slots(t testing.TB, p backup.Policy, at time.Time, databases ...*Database) Slots {
@@ -37,15 +42,35 @@ func healthy(t testing.TB) (*Database, Situation) {
 		return Mark{Start: now.Add(-ago), Finish: now.Add(-ago), Last: lsn(9), Epoch: 3}
 	}
 	d := &Database{
-		Facts: Facts{Name: "orders", Grouped: true, NextLog: lsn(9), Base: "ours", Log: Log{Size: 100, Limit: 100, Used: 10, Unsaved: 5, End: lsn(12)}},
-		History: &History{
-			From: now.Add(-30 * day), Until: now.Add(-time.Minute), Full: mark(3 * day), Differential: mark(13 * time.Hour), Log: mark(time.Minute),
-			HasBase: func(guid string) bool { return guid == "ours" },
+		Facts: Facts{
+			Name:    "orders",
+			Grouped: true,
+			NextLog: lsn(9),
+			Base:    "ours",
+			Log:     Log{Size: 100, Limit: 100, Used: 10, Unsaved: 5, End: lsn(12)},
 		},
-		SeenSince: now.Add(-day), SeenAt: now, LastLog: TakenLog{At: now.Add(-time.Minute), Last: lsn(9), EndBefore: lsn(9)},
+		History: &History{
+			From:         now.Add(-30 * day),
+			Until:        now.Add(-time.Minute),
+			Full:         mark(3 * day),
+			Differential: mark(13 * time.Hour),
+			Log:          mark(time.Minute),
+			HasBase:      func(guid string) bool { return guid == "ours" },
+		},
+		SeenSince: now.Add(-day),
+		SeenAt:    now,
+		LastLog:   TakenLog{At: now.Add(-time.Minute), Last: lsn(9), EndBefore: lsn(9)},
 	}
 	d.Growth.Moved = now
-	return d, Situation{Now: now, Mode: backup.ModeManaged, Commands: advice.For("prod", "demo"), Slots: slots(t, policy(), now), Free: 500, SpoolFree: 500, SpoolTotal: 1000}
+	return d, Situation{
+		Now:        now,
+		Mode:       backup.ModeManaged,
+		Commands:   advice.For("prod", "demo"),
+		Slots:      slots(t, policy(), now),
+		Free:       500,
+		SpoolFree:  500,
+		SpoolTotal: 1000,
+	}
 }
 
 type change = func(d *Database, s *Situation)
@@ -109,14 +134,26 @@ func theirLogs(count int, ago time.Duration) change {
 		d.NextLog = lsn(11)
 		for i := range count {
 			at := now.Add(-ago - time.Duration(i)*15*time.Minute)
-			d.Foreign.Add(chain.Log, Series{Count: 1, Oldest: at, Newest: at, Login: "agent", File: "/backup/LOG/1.trn", Replica: fmt.Sprint("demo-", i%2)})
+			d.Foreign.Add(chain.Log, Series{
+				Count:   1,
+				Oldest:  at,
+				Newest:  at,
+				Login:   "agent",
+				File:    "/backup/LOG/1.trn",
+				Replica: fmt.Sprint("demo-", i%2),
+			})
 		}
 	}
 }
 
 func theirDiffs(ago time.Duration) change {
 	return func(d *Database, _ *Situation) {
-		d.Foreign.Add(chain.Differential, Series{Count: 1, Oldest: now.Add(-ago), Newest: now.Add(-ago), Replica: "demo-1"})
+		d.Foreign.Add(chain.Differential, Series{
+			Count:   1,
+			Oldest:  now.Add(-ago),
+			Newest:  now.Add(-ago),
+			Replica: "demo-1",
+		})
 	}
 }
 
@@ -130,51 +167,111 @@ func TestChoices(t *testing.T) {
 		change
 		want string
 	}{
-		"nothing is due":           {change: all(), want: ""},
-		"the slot of logs":         {change: logDue, want: "Log"},
-		"an unchanged log":         {change: all(logDue, unchanged), want: ""},
-		"an unchanged log, hourly": {change: all(unchanged, func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) }, func(_ *Database, s *Situation) { s.Slots.Quiet = now }), want: "Log"},
-		"an unknown end of the log": {change: all(logDue, func(d *Database, _ *Situation) {
-			d.Log.End = chain.LSN{}
-			d.LastLog.EndBefore = chain.LSN{}
-		}), want: "Log"},
-		"the clock went back":             {change: func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) }, want: "Log"},
-		"B8":                              {change: filling, want: "Log"},
-		"without B8":                      {change: all(filling, without("B8")), want: ""},
-		"a log that can still grow":       {change: all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }), want: ""},
-		"the slot of differentials":       {change: diffDue, want: "Differential"},
-		"another base":                    {change: all(diffDue, theirBase), want: "Full"},
-		"both slots":                      {change: all(diffDue, fullDue), want: "Full"},
-		"B6":                              {change: all(empty, logDue), want: "Full"},
-		"without B6":                      {change: all(empty, without("B6")), want: ""},
-		"logs during the first full":      {change: all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: "Log"},
-		"logs after a rename":             {change: all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }), want: "Log Full"},
-		"no log chain":                    {change: all(noChain, logDue), want: "Differential"},
-		"no log chain, another base":      {change: all(noChain, theirBase), want: "Full"},
-		"a chain that does not start":     {change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }), want: ""},
-		"read-only without a chain":       {change: all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }), want: ""},
-		"SIMPLE":                          {change: all(simple, logDue, diffDue), want: "Differential"},
-		"OFFLINE":                         {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }), want: ""},
-		"master":                          {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }), want: "copy-only Full"},
-		"backups become encrypted":        {change: encrypts, want: "Full"},
-		"the full backup is encrypted":    {change: all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }), want: ""},
-		"TDE has ended its scan":          {change: declaredTDE, want: "Full"},
-		"the full backup has TDE":         {change: all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }), want: ""},
-		"a held archive":                  {change: all(held, empty, logDue), want: ""},
-		"a held log is discarded":         {change: all(held, empty, filling), want: "Log"},
-		"an unread archive keeps its log": {change: all(held, filling, func(d *Database, _ *Situation) { d.History = nil }), want: ""},
-		"a young hole":                    {change: hole(time.Minute), want: ""},
-		"B3":                              {change: hole(2 * time.Minute), want: "Differential"},
-		"without B3":                      {change: all(hole(time.Hour), without("B3")), want: ""},
-		"a second hole in an hour":        {change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }), want: ""},
-		"an unproven line":                {change: all(hole(linePatience), func(d *Database, _ *Situation) { d.History.Hole.Reason = chain.BrokenLine }), want: "Differential"},
-		"a lost object":                   {change: func(d *Database, _ *Situation) { d.Lost = now }, want: "Differential"},
-		"a forced failover":               {change: forced(time.Second), want: "Differential"},
-		"one before its first log": {change: all(forced(time.Second), func(d *Database, _ *Situation) {
-			d.SeenSince = now
-			d.LastLog = TakenLog{}
-		}), want: "Log"},
-		"its second fork":          {change: all(forced(time.Minute), bridged, secondFork("first")), want: "Differential"},
+		"nothing is due":   {change: all(), want: ""},
+		"the slot of logs": {change: logDue, want: "Log"},
+		"an unchanged log": {change: all(logDue, unchanged), want: ""},
+		"an unchanged log, hourly": {
+			change: all(
+				unchanged,
+				func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) },
+				func(_ *Database, s *Situation) { s.Slots.Quiet = now },
+			),
+			want: "Log",
+		},
+		"an unknown end of the log": {
+			change: all(logDue, func(d *Database, _ *Situation) {
+				d.Log.End = chain.LSN{}
+				d.LastLog.EndBefore = chain.LSN{}
+			}),
+			want: "Log",
+		},
+		"the clock went back": {
+			change: func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) },
+			want:   "Log",
+		},
+		"B8":         {change: filling, want: "Log"},
+		"without B8": {change: all(filling, without("B8")), want: ""},
+		"a log that can still grow": {
+			change: all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }),
+			want:   "",
+		},
+		"the slot of differentials": {change: diffDue, want: "Differential"},
+		"another base":              {change: all(diffDue, theirBase), want: "Full"},
+		"both slots":                {change: all(diffDue, fullDue), want: "Full"},
+		"B6":                        {change: all(empty, logDue), want: "Full"},
+		"without B6":                {change: all(empty, without("B6")), want: ""},
+		"logs during the first full": {
+			change: all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }),
+			want:   "Log",
+		},
+		"logs after a rename": {
+			change: all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }),
+			want:   "Log Full",
+		},
+		"no log chain":               {change: all(noChain, logDue), want: "Differential"},
+		"no log chain, another base": {change: all(noChain, theirBase), want: "Full"},
+		"a chain that does not start": {
+			change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }),
+			want:   "",
+		},
+		"read-only without a chain": {
+			change: all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }),
+			want:   "",
+		},
+		"SIMPLE": {change: all(simple, logDue, diffDue), want: "Differential"},
+		"OFFLINE": {
+			change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }),
+			want:   "",
+		},
+		"master": {
+			change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }),
+			want:   "copy-only Full",
+		},
+		"backups become encrypted": {change: encrypts, want: "Full"},
+		"the full backup is encrypted": {
+			change: all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }),
+			want:   "",
+		},
+		"TDE has ended its scan": {change: declaredTDE, want: "Full"},
+		"the full backup has TDE": {
+			change: all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }),
+			want:   "",
+		},
+		"a held archive":          {change: all(held, empty, logDue), want: ""},
+		"a held log is discarded": {change: all(held, empty, filling), want: "Log"},
+		"an unread archive keeps its log": {
+			change: all(held, filling, func(d *Database, _ *Situation) { d.History = nil }),
+			want:   "",
+		},
+		"a young hole": {change: hole(time.Minute), want: ""},
+		"B3":           {change: hole(2 * time.Minute), want: "Differential"},
+		"without B3":   {change: all(hole(time.Hour), without("B3")), want: ""},
+		"a second hole in an hour": {
+			change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }),
+			want:   "",
+		},
+		"an unproven line": {
+			change: all(hole(linePatience), func(d *Database, _ *Situation) {
+				d.History.Hole.Reason = chain.BrokenLine
+			}),
+			want: "Differential",
+		},
+		"a lost object": {
+			change: func(d *Database, _ *Situation) { d.Lost = now },
+			want:   "Differential",
+		},
+		"a forced failover": {change: forced(time.Second), want: "Differential"},
+		"one before its first log": {
+			change: all(forced(time.Second), func(d *Database, _ *Situation) {
+				d.SeenSince = now
+				d.LastLog = TakenLog{}
+			}),
+			want: "Log",
+		},
+		"its second fork": {
+			change: all(forced(time.Minute), bridged, secondFork("first")),
+			want:   "Differential",
+		},
 		"its second fork, bridged": {change: all(forced(time.Minute), bridged, secondFork("second")), want: ""},
 		"the day of one":           {change: all(forced(time.Hour), bridged), want: ""},
 		"the night after one":      {change: all(forced(20*time.Hour), bridged), want: "Full"},
@@ -182,23 +279,41 @@ func TestChoices(t *testing.T) {
 		"B7, a full backup":        {change: all(theirDiffs(13*day), fullDue), want: "copy-only Full"},
 		"B7, a hole":               {change: all(theirDiffs(day), hole(time.Hour)), want: "copy-only Full"},
 		"their old differentials":  {change: all(theirDiffs(15*day), fullDue), want: "Full"},
-		"B7, logs":                 {change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)), want: ""},
-		"without B7":               {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
-		"two of their logs":        {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
-		"their job was stopped":    {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
-		"B9":                       {change: all(storeAway, logDue, fullDue), want: "Log"},
-		"without B9":               {change: all(storeAway, logDue, without("B9")), want: ""},
-		"B9, the last tenth":       {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }), want: ""},
-		"a slow store, the last tenth": {change: all(logDue, func(_ *Database, s *Situation) {
-			s.SpoolFree = 104
-			s.Backlog = true
-		}), want: ""},
-		"the last tenth with a store":      {change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree = 50 }), want: "Log"},
-		"B9, only the log volume is tight": {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }), want: "Log"},
-		"a failure a moment ago":           {change: all(logDue, func(d *Database, _ *Situation) { d.LogFailure.Record(now, "", "", "") }), want: ""},
-		"DiscardLog":                       {change: all(discard, logDue, fullDue), want: ""},
-		"DiscardLog above half":            {change: all(discard, filling), want: "Log"},
-		"DiscardLog beside a tool":         {change: all(discard, filling, theirLogs(3, time.Minute)), want: ""},
+		"B7, logs": {
+			change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)),
+			want:   "",
+		},
+		"without B7":            {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
+		"two of their logs":     {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
+		"their job was stopped": {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
+		"B9":                    {change: all(storeAway, logDue, fullDue), want: "Log"},
+		"without B9":            {change: all(storeAway, logDue, without("B9")), want: ""},
+		"B9, the last tenth": {
+			change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }),
+			want:   "",
+		},
+		"a slow store, the last tenth": {
+			change: all(logDue, func(_ *Database, s *Situation) {
+				s.SpoolFree = 104
+				s.Backlog = true
+			}),
+			want: "",
+		},
+		"the last tenth with a store": {
+			change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree = 50 }),
+			want:   "Log",
+		},
+		"B9, only the log volume is tight": {
+			change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }),
+			want:   "Log",
+		},
+		"a failure a moment ago": {
+			change: all(logDue, func(d *Database, _ *Situation) { d.LogFailure.Record(now, "", "", "") }),
+			want:   "",
+		},
+		"DiscardLog":               {change: all(discard, logDue, fullDue), want: ""},
+		"DiscardLog above half":    {change: all(discard, filling), want: "Log"},
+		"DiscardLog beside a tool": {change: all(discard, filling, theirLogs(3, time.Minute)), want: ""},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -229,17 +344,35 @@ func TestProblems(t *testing.T) {
 		change
 		want string
 	}{
-		"healthy":              {change: all(), want: ""},
-		"late":                 {change: all(late, storeAway), want: "Failing Unreachable: orders cannot be restored to any time after 2026-12-16T14:19:00Z: the store is away"},
-		"late at a hole":       {change: all(late, hole(time.Hour)), want: "Failing Hole: orders cannot be restored to any time after"},
-		"just promoted":        {change: all(late, func(d *Database, _ *Situation) { d.SeenSince = now }), want: ""},
-		"a hole":               {change: hole(0), want: "Note Hole"},
-		"overdue":              {change: fullDue, want: "Failing FullBackupOverdue"},
-		"no first full":        {change: empty, want: "Failing NoFullBackup"},
-		"a long first full":    {change: all(empty, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: ""},
-		"SIMPLE":               {change: all(simple, late), want: "Note SimpleRecovery"},
-		"their job":            {change: all(late, theirLogs(3, 0)), want: "Conflict ForeignLogBackups: other software takes log backups of orders (login agent on demo-0, to /backup/LOG)"},
-		"their one log":        {change: theirLogs(1, 0), want: "Conflict ForeignLogBackups: a log backup of orders by other software (login agent on demo-0, to /backup/LOG/1.trn)"},
+		"healthy": {change: all(), want: ""},
+		"late": {
+			change: all(late, storeAway),
+			want: "Failing Unreachable: orders cannot be restored to any time after 2026-12-16T14:19:00Z: " +
+				"the store is away",
+		},
+		"late at a hole": {
+			change: all(late, hole(time.Hour)),
+			want:   "Failing Hole: orders cannot be restored to any time after",
+		},
+		"just promoted": {change: all(late, func(d *Database, _ *Situation) { d.SeenSince = now }), want: ""},
+		"a hole":        {change: hole(0), want: "Note Hole"},
+		"overdue":       {change: fullDue, want: "Failing FullBackupOverdue"},
+		"no first full": {change: empty, want: "Failing NoFullBackup"},
+		"a long first full": {
+			change: all(empty, func(d *Database, _ *Situation) { d.DataUnderway = true }),
+			want:   "",
+		},
+		"SIMPLE": {change: all(simple, late), want: "Note SimpleRecovery"},
+		"their job": {
+			change: all(late, theirLogs(3, 0)),
+			want: "Conflict ForeignLogBackups: other software takes log backups of orders (login agent on demo-0, " +
+				"to /backup/LOG)",
+		},
+		"their one log": {
+			change: theirLogs(1, 0),
+			want: "Conflict ForeignLogBackups: a log backup of orders by other software (login agent on demo-0, " +
+				"to /backup/LOG/1.trn)",
+		},
 		"their log, yesterday": {change: theirLogs(1, 25*time.Hour), want: ""},
 		"no software":          {change: external(1<<30, 25*time.Hour), want: "Missing LogNotBackedUp"},
 		"a quiet database":     {change: external(1<<20, 90*day), want: ""},
@@ -266,11 +399,23 @@ func TestSummarize_SpansNoHole(t *testing.T) {
 		span        Span
 		from, until time.Time
 	}{
-		"idle since the last log":  {span: Span{From: healed, Until: lastLog, Current: true}, from: healed, until: now},
-		"a data backup after that": {span: Span{From: healed, Until: lastLog, Current: false}, from: healed, until: lastLog},
-		"no log for hours":         {span: Span{From: healed, Until: healed.Add(time.Hour), Current: false}, from: now, until: now},
-		"beyond its own backups":   {span: Span{From: now.Add(time.Second), Until: now.Add(time.Minute), Current: true}, from: now.Add(time.Second), until: now.Add(time.Minute)},
-		"not read yet":             {span: Span{}, from: now, until: now},
+		"idle since the last log": {span: Span{From: healed, Until: lastLog, Current: true}, from: healed, until: now},
+		"a data backup after that": {
+			span:  Span{From: healed, Until: lastLog, Current: false},
+			from:  healed,
+			until: lastLog,
+		},
+		"no log for hours": {
+			span:  Span{From: healed, Until: healed.Add(time.Hour), Current: false},
+			from:  now,
+			until: now,
+		},
+		"beyond its own backups": {
+			span:  Span{From: now.Add(time.Second), Until: now.Add(time.Minute), Current: true},
+			from:  now.Add(time.Second),
+			until: now.Add(time.Minute),
+		},
+		"not read yet": {span: Span{}, from: now, until: now},
 	} {
 		d, s := healthy(t)
 		d.History.Span = c.span
@@ -288,7 +433,10 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 	a.History.Span = Span{From: now.Add(-2 * day), Current: true}
 	b.History.Span = Span{From: now.Add(-day), Current: true}
 	b.History.Until = now.Add(-5 * time.Minute)
-	if got := Summarize(s, []*Database{a, b}); !got.Known || got.From != b.History.Span.From || got.Until != b.History.Until || got.Databases != 2 {
+	if got := Summarize(s, []*Database{a, b}); !got.Known ||
+		got.From != b.History.Span.From ||
+		got.Until != b.History.Until ||
+		got.Databases != 2 {
 		t.Errorf("%+v", got)
 	}
 	if empty(b, nil); !Summarize(s, []*Database{a, b}).Until.IsZero() {
@@ -306,9 +454,15 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 		change
 		advances bool
 	}{
-		"unchanged":                    {change: unchanged, advances: true},
-		"a commit during the backup":   {change: func(d *Database, _ *Situation) { d.Log.End = lsn(10) }, advances: false},
-		"the backup is in the spool":   {change: all(unchanged, func(d *Database, _ *Situation) { d.History.Log.Last = lsn(8) }), advances: false},
+		"unchanged": {change: unchanged, advances: true},
+		"a commit during the backup": {
+			change:   func(d *Database, _ *Situation) { d.Log.End = lsn(10) },
+			advances: false,
+		},
+		"the backup is in the spool": {
+			change:   all(unchanged, func(d *Database, _ *Situation) { d.History.Log.Last = lsn(8) }),
+			advances: false,
+		},
 		"the backup is behind a hole":  {change: all(unchanged, hole(0)), advances: false},
 		"other software has backed up": {change: all(unchanged, theirLogs(1, 0)), advances: false},
 	} {
@@ -332,12 +486,17 @@ func TestSlots_DaylightSaving(t *testing.T) {
 	}
 	for _, c := range []struct{ at, full, quiet, next string }{
 		{at: "03-29 00:59:00", full: "03-28 01:30:00", quiet: "03-29 00:00:00", next: "03-29 00:59:55"},
-		{at: "03-29 01:00:06", full: "03-29 01:00:00", quiet: "03-29 01:00:05", next: "03-29 01:05:00"}, // 02:30 is skipped
+		// 02:30 is skipped
+		{at: "03-29 01:00:06", full: "03-29 01:00:00", quiet: "03-29 01:00:05", next: "03-29 01:05:00"},
 		{at: "10-25 00:59:56", full: "10-25 00:30:00", quiet: "10-25 00:59:55", next: "10-25 01:00:00"},
 		{at: "10-25 01:00:01", full: "10-25 00:30:00", quiet: "10-25 01:00:00", next: "10-25 01:00:05"},
-		{at: "10-25 01:45:00", full: "10-25 00:30:00", quiet: "10-25 01:00:05", next: "10-25 01:50:00"}, // 02:30 has come twice
+		// 02:30 has come twice
+		{at: "10-25 01:45:00", full: "10-25 00:30:00", quiet: "10-25 01:00:05", next: "10-25 01:50:00"},
 	} {
-		if s := slots(t, p, utc(c.at)); !s.Full.Equal(utc(c.full)) || !s.Quiet.Equal(utc(c.quiet)) || !s.Next.Equal(utc(c.next)) || !s.Differential.IsZero() {
+		if s := slots(t, p, utc(c.at)); !s.Full.Equal(utc(c.full)) ||
+			!s.Quiet.Equal(utc(c.quiet)) ||
+			!s.Next.Equal(utc(c.next)) ||
+			!s.Differential.IsZero() {
 			t.Errorf("at %s: %+v", c.at, s)
 		}
 	}
@@ -373,10 +532,17 @@ func TestManyDatabases(t *testing.T) {
 	for _, c := range []struct {
 		databases, busy int
 		interval        time.Duration
-	}{{databases: 200, busy: 200, interval: 5 * time.Minute}, {databases: 2500, busy: 0, interval: 5 * time.Minute}, {databases: 3000, busy: 0, interval: 10 * time.Minute}, {databases: 3000, busy: 3000, interval: 75 * time.Minute}} {
+	}{
+		{databases: 200, busy: 200, interval: 5 * time.Minute},
+		{databases: 2500, busy: 0, interval: 5 * time.Minute},
+		{databases: 3000, busy: 0, interval: 10 * time.Minute},
+		{databases: 3000, busy: 3000, interval: 75 * time.Minute},
+	} {
 		databases, s := many(t, c.databases, c.busy)
 		s.Slots = slots(t, policy(), now, databases...)
-		said := slices.ContainsFunc(Summarize(s, databases).Problems, func(p backup.Problem) bool { return p.Reason == ReasonStretched })
+		said := slices.ContainsFunc(Summarize(s, databases).Problems, func(p backup.Problem) bool {
+			return p.Reason == ReasonStretched
+		})
 		if s.Slots.Interval != c.interval || said != (c.interval > 5*time.Minute) {
 			t.Errorf("%+v: %s", c, s.Slots.Interval)
 		}
@@ -389,11 +555,14 @@ func TestManyDatabases(t *testing.T) {
 		c, _ := d.NextLogBackup(s)
 		choices = append(choices, c)
 	}
-	if Order(choices, s.Free); choices[0].Database != databases[8] || choices[1].Database != databases[7] || choices[2].Database != databases[2999] {
+	if Order(choices, s.Free); choices[0].Database != databases[8] ||
+		choices[1].Database != databases[7] ||
+		choices[2].Database != databases[2999] {
 		t.Error("the fullest log must come first, and then the longest wait")
 	}
 	late(databases[0], nil) // they share their history
-	if got := Summarize(s, databases); len(got.Problems) != backup.MaxProblems || got.MoreProblems != 3000-backup.MaxProblems {
+	if got := Summarize(s, databases); len(got.Problems) != backup.MaxProblems ||
+		got.MoreProblems != 3000-backup.MaxProblems {
 		t.Errorf("%d problems and %d more", len(got.Problems), got.MoreProblems)
 	}
 }
@@ -405,7 +574,8 @@ func TestFailure_PausesFromTwentySecondsToTenMinutes(t *testing.T) {
 	for _, want := range []time.Duration{20, 40, 80, 160, 320, 600, 600} {
 		f.Record(at, "", "", "")
 		f.Record(at, "", "", "")
-		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.Waits(at) || f.Waits(at.Add(-day)) { //nolint:durationcheck // a number of seconds
+		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.Waits(at) ||
+			f.Waits(at.Add(-day)) { //nolint:durationcheck // a number of seconds
 			t.Fatalf("%+v, want %d s", f, want)
 		}
 		at = f.Retry
@@ -441,10 +611,19 @@ func TestObstacles_AreNamedBeforeBackupsAreLate(t *testing.T) {
 		change change
 		want   string
 	}{
-		"healthy":                 {change: all(), want: ""},
-		"offline":                 {change: func(d *Database, _ *Situation) { d.State = StateOffline }, want: "Note NotOnline"},
-		"suspect":                 {change: func(d *Database, _ *Situation) { d.State = "SUSPECT" }, want: "Failing NotOnline"},
-		"log backups fail":        {change: func(d *Database, _ *Situation) { d.LogFailure.Record(now, ReasonBackupFailed, "failed", "") }, want: "Failing BackupFailed"},
+		"healthy": {change: all(), want: ""},
+		"offline": {
+			change: func(d *Database, _ *Situation) { d.State = StateOffline },
+			want:   "Note NotOnline",
+		},
+		"suspect": {
+			change: func(d *Database, _ *Situation) { d.State = "SUSPECT" },
+			want:   "Failing NotOnline",
+		},
+		"log backups fail": {
+			change: func(d *Database, _ *Situation) { d.LogFailure.Record(now, ReasonBackupFailed, "failed", "") },
+			want:   "Failing BackupFailed",
+		},
 		"the store is away":       {change: storeAway, want: "Failing Unreachable"},
 		"a log backup is enough":  {change: noSpace, want: ""},
 		"a full backup is needed": {change: all(simple, noSpace), want: "Failing NoSpace"},

@@ -14,8 +14,8 @@ const (
 	quietInterval = time.Hour
 	// mostLogsPerDay bounds the log backups of one instance manager, unless the policy does.
 	mostLogsPerDay = 60_000
-	// aroundClockChange is how long before and after a change of the clock each log is backed up. A restore cannot stop inside the
-	// one log backup in which the clock goes back, so that one is kept short.
+	// aroundClockChange is how long before and after a change of the clock each log is backed up. A restore cannot stop
+	// inside the one log backup in which the clock goes back, so that one is kept short.
 	aroundClockChange = 5 * time.Second
 )
 
@@ -41,7 +41,8 @@ func NewSchedule(p backup.Policy) (s Schedule, err error) {
 	return s, err
 }
 
-// Slots are the newest moments at which backups were due. A backup that began before its slot is taken again. A zero slot asks for none.
+// Slots are the newest moments at which backups were due. A backup that began before its slot is taken
+// again. A zero slot asks for none.
 type Slots struct {
 	Full, Differential time.Time
 	// Overdue is the newest slot for a full backup that is more than a day old.
@@ -57,16 +58,21 @@ type Slots struct {
 
 // Tolerance is how old a change that is not in the store may be.
 func (s Slots) Tolerance() time.Duration {
-	return backup.Policy{LogIntervalSeconds: int32(s.Interval / time.Second)}.Tolerance() //nolint:gosec // far below 68 years
+	return backup.Policy{
+		LogIntervalSeconds: int32(s.Interval / time.Second),
+	}.Tolerance() //nolint:gosec // far below 68 years
 }
 
-// Slots returns the slots at a time for these databases. Those of logs are multiples of the interval, so that one reading of the
-// server serves all databases and a failover does not shift them.
+// Slots returns the slots at a time for these databases. Those of logs are multiples of the interval, so that one
+// reading of the server serves all databases and a failover does not shift them.
 func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	stretch := s.stretch(databases)
 	out := Slots{
-		Full: s.last(s.full, now), Differential: s.last(s.differential, now), Overdue: s.last(s.full, now.Add(-day)),
-		Interval: time.Duration(stretch) * s.interval, Stretched: stretch > 1,
+		Full:         s.last(s.full, now),
+		Differential: s.last(s.differential, now),
+		Overdue:      s.last(s.full, now.Add(-day)),
+		Interval:     time.Duration(stretch) * s.interval,
+		Stretched:    stretch > 1,
 	}
 	out.Log = now.Truncate(out.Interval)
 	out.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
@@ -102,7 +108,9 @@ func (s Schedule) stretch(databases []*Database) int {
 // last returns the newest slot that is not after now, or zero if there was none within the last four years.
 func (s Schedule) last(of cron.Schedule, now time.Time) (slot time.Time) {
 	for span := time.Minute; slot.IsZero() && span < 8*365*day && !of.Never(); span *= 2 {
-		for next := cron.Next(of, s.zone, now.Add(-span)); !next.IsZero() && !next.After(now); next = cron.Next(of, s.zone, next) {
+		for next := cron.Next(
+			of, s.zone, now.Add(-span),
+		); !next.IsZero() && !next.After(now); next = cron.Next(of, s.zone, next) {
 			slot = next
 		}
 	}

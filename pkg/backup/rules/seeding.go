@@ -5,8 +5,8 @@ import "time"
 // stoppedFor is how long a seeding that has nearly filled a log is not repeated with the same room.
 const stoppedFor = 6 * time.Hour
 
-// StopsSeeding reports whether the database must not be seeded now, and remembers that: a seeding keeps log backups from
-// truncating the log. One that is about to end may finish.
+// StopsSeeding reports whether the database must not be seeded now, and remembers that: a seeding keeps log backups
+// from truncating the log. One that is about to end may finish.
 func (d *Database) StopsSeeding(s Situation) bool {
 	room := d.Log.Capacity(s.Free)
 	if d.Seeded && !d.SeedingEnds && d.Log.Percent(s.Free) >= fullPercent && d.Log.Unsaved < d.Log.Used/2 {

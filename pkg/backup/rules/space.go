@@ -14,7 +14,8 @@ const (
 	usualRatio = 0.4
 )
 
-// Reserve is the free space that data backups leave on the volume of the spool, so that the databases keep room to write.
+// Reserve is the free space that data backups leave on the volume of the spool, so that the databases
+// keep room to write.
 func Reserve(total int64, databases []*Database) int64 {
 	var rate float64
 	for _, d := range databases {
@@ -42,7 +43,8 @@ type Forecast struct {
 	fallback int64
 }
 
-// Forecast prepares the estimate of a data backup. One that a person has ordered is expected to take no more than its pages.
+// Forecast prepares the estimate of a data backup. One that a person has ordered is expected to take no
+// more than its pages.
 func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 	h := cmp.Or(d.History, &History{})
 	f := Forecast{full: h.Full, log: d.Log, fallback: cmp.Or(h.Full.Raw, d.DataBytes)}
@@ -56,8 +58,8 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 	return f
 }
 
-// Cost estimates a backup that reads so many bytes of pages, zero if that is unknown. Compression and speed are those of the last
-// full backup.
+// Cost estimates a backup that reads so many bytes of pages, zero if that is unknown. Compression and speed are those
+// of the last full backup.
 func (f Forecast) Cost(pages int64, compressed bool) Cost {
 	raw := float64(cmp.Or(pages, f.fallback))
 	ratio := 1.0
@@ -77,8 +79,8 @@ func (f Forecast) Cost(pages int64, compressed bool) Cost {
 	return c
 }
 
-// GaveWay records a data backup that was given up for lack of space. The next one is expected to take a quarter more than this one
-// was expected to take, or took.
+// GaveWay records a data backup that was given up for lack of space. The next one is expected to take a quarter more
+// than this one was expected to take, or took.
 func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 	if d.least == nil {
 		d.least = map[chain.Kind]Cost{}
@@ -94,8 +96,8 @@ func (d *Database) LogLacks(s Situation) int64 {
 	return max(0, d.Log.Unsaved+s.SpoolTotal/10-s.SpoolFree)
 }
 
-// Crowds reports whether a data backup of so many bytes must leave the spool before the store has it: it is what keeps the volume
-// from having its reserve, or a filling log from being backed up.
+// Crowds reports whether a data backup of so many bytes must leave the spool before the store has it: it is what keeps
+// the volume from having its reserve, or a filling log from being backed up.
 func Crowds(bytes int64, s Situation, databases []*Database) bool {
 	for _, d := range databases {
 		if lacks := d.LogLacks(s); lacks > 0 && lacks <= bytes && d.Log.Percent(s.Free) >= fillingPercent {

@@ -6,16 +6,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// Opened is what a new primary shows of a database before it takes a backup. Family and Fork are empty until it is open.
+// Opened is what a new primary shows of a database before it takes a backup. Family and Fork are empty
+// until it is open.
 type Opened struct {
 	Name, Family, Fork string
-	// Recovery is recovery_lsn, which a real primary was seen to leave empty. NextLog is where the next log backup begins.
+	// Recovery is recovery_lsn, which a real primary was seen to leave empty. NextLog is where the next
+	// log backup begins.
 	Recovery, NextLog chain.LSN
 }
 
 // Origin is what is proven about the log with which a primary began.
 type Origin struct {
-	// Received returns an LSN up to which it had the previous primary's log before its promotion, or zero. It can be nil.
+	// Received returns an LSN up to which it had the previous primary's log before its promotion, or
+	// zero. It can be nil.
 	Received func(database string) chain.LSN
 	// Again is true if it was the previous primary itself.
 	Again bool
@@ -32,8 +35,9 @@ func (o Origin) Forked(db Opened) bool {
 
 // Databases returns the entries of the term document.
 //
-// The start of the next log backup proves nothing alone: other software can have moved it since the promotion, to where an abandoned
-// log happens to end. It counts if no log was abandoned, or if SQL Server tells the two histories apart by their forks.
+// The start of the next log backup proves nothing alone: other software can have moved it since the
+// promotion, to where an abandoned log happens to end. It counts if no log was abandoned, or if SQL
+// Server tells the two histories apart by their forks.
 func (o Origin) Databases(opened []Opened) (all []chain.TermDatabase) {
 	for _, db := range opened {
 		var start chain.LSN

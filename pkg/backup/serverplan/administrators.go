@@ -7,15 +7,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Administrators returns the logins that control the server or can give themselves that right, also through roles. Plans show them,
-// because anyone who can write to the store can add one.
+// Administrators returns the logins that control the server or can give themselves that right, also through roles.
+// Plans show them, because anyone who can write to the store can add one.
 func (o Objects) Administrators() (names []string) {
 	roles := map[string]bool{"sysadmin": true, "securityadmin": true}
 	controls := func(l ag.Login) bool {
 		return slices.ContainsFunc(l.Roles, func(role string) bool { return roles[folded(role)] }) ||
 			slices.ContainsFunc(l.Permissions, func(p ag.ServerPermission) bool {
 				name := folded(p.Name)
-				return p.State != "DENY" && (strings.HasPrefix(name, "control") || strings.HasPrefix(name, "impersonate"))
+				return p.State != "DENY" &&
+					(strings.HasPrefix(name, "control") || strings.HasPrefix(name, "impersonate"))
 			})
 	}
 	for known := 0; known < len(roles); {

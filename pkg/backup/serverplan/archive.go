@@ -22,7 +22,8 @@ func choose(all []archive.Summary, r Request) (archive.Summary, error) {
 	i := slices.IndexFunc(all, func(s archive.Summary) bool { return s.ID == r.Archive })
 	switch {
 	case i < 0:
-		return archive.Summary{}, refuse(backup.ObstacleArchive, "the store has no archive "+r.Archive+" under that prefix", offer(all))
+		return archive.Summary{}, refuse(backup.ObstacleArchive,
+			"the store has no archive "+r.Archive+" under that prefix", offer(all))
 	case all[i].Err != nil:
 		return archive.Summary{}, refuse(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
 	}
@@ -45,19 +46,23 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 		found = histories(all, func(s archive.Summary) bool { return s.Name == name })
 	}
 	if len(found) == 0 {
-		return archive.Summary{}, refuse(backup.ObstacleArchive, "the store has no backups of a server "+r.Server+" under that prefix", offer(all))
+		return archive.Summary{}, refuse(backup.ObstacleArchive,
+			"the store has no backups of a server "+r.Server+" under that prefix", offer(all))
 	}
 	if slices.ContainsFunc(found, func(s archive.Summary) bool { return s.Namespace != found[0].Namespace }) {
 		return archive.Summary{}, refuse(backup.ObstacleArchive, "several namespaces had a server "+name, offer(found))
 	}
-	i := max(slices.IndexFunc(found, func(s archive.Summary) bool { return r.At.IsZero() || !s.Created.After(r.At) }), 0)
+	i := max(slices.IndexFunc(found, func(s archive.Summary) bool {
+		return r.At.IsZero() || !s.Created.After(r.At)
+	}), 0)
 	if !r.At.IsZero() && found[i].Created.After(r.At) {
 		i = len(found) - 1 // the plan then names its earliest moment
 	}
 	for _, older := range found[i+1:] {
 		if older.Newest.Sub(found[i].Created) > handover {
 			return archive.Summary{}, refuse(backup.ObstacleArchive,
-				"two servers with the name "+r.Server+" wrote to the store at the same time", offer([]archive.Summary{found[i], older}))
+				"two servers with the name "+r.Server+" wrote to the store at the same time",
+				offer([]archive.Summary{found[i], older}))
 		}
 	}
 	return found[i], nil
@@ -65,7 +70,9 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 
 // histories returns the matching archives that have backups of user databases, the newest first.
 func histories(all []archive.Summary, match func(archive.Summary) bool) []archive.Summary {
-	found := slices.DeleteFunc(slices.Clone(all), func(s archive.Summary) bool { return s.UserDatabases == 0 || !match(s) })
+	found := slices.DeleteFunc(slices.Clone(all), func(s archive.Summary) bool {
+		return s.UserDatabases == 0 || !match(s)
+	})
 	slices.SortStableFunc(found, func(a, b archive.Summary) int { return b.Created.Compare(a.Created) })
 	return found
 }
@@ -82,18 +89,27 @@ func offer(all []archive.Summary) string {
 	return "name one of these archives: " + Some(texts)
 }
 
-// checkNewer keeps a request that has stayed in Git for years from taking the server back to that old day. An unrelated archive
-// has no later state of the chosen databases.
+// checkNewer keeps a request that has stayed in Git for years from taking the server back to that old day. An unrelated
+// archive has no later state of the chosen databases.
 func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []contents, r Request) error {
 	newer := histories(all, func(s archive.Summary) bool {
 		return s.Name == r.Name && s.Namespace == r.Namespace && s.ID != chosen.ID && s.Created.After(chosen.Created)
 	})
-	for len(newer) > 0 && newer[0].ID != r.IgnoredArchive && slices.ContainsFunc(unrelated, func(c contents) bool { return c.ID == newer[0].ID }) {
+	for len(newer) > 0 &&
+		newer[0].ID != r.IgnoredArchive &&
+		slices.ContainsFunc(unrelated, func(c contents) bool { return c.ID == newer[0].ID }) {
 		newer = newer[1:]
 	}
 	if len(newer) == 0 || newer[0].ID == r.IgnoredArchive {
 		return nil
 	}
-	return &Refusal{Newer: newer[0].ID, Obstacle: backup.Obstacle{Reason: backup.ObstacleNewerArchive, Message: fmt.Sprintf(
-		"%s has a newer archive than %s: %s has backups until %s", r.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest))}}
+	return &Refusal{
+		Newer: newer[0].ID,
+		Obstacle: backup.Obstacle{
+			Reason: backup.ObstacleNewerArchive,
+			Message: fmt.Sprintf(
+				"%s has a newer archive than %s: %s has backups until %s",
+				r.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest)),
+		},
+	}
 }

@@ -55,7 +55,9 @@ func (o *Objects) hasCertificate(thumbprint string) bool {
 }
 
 func containsThumbprint(thumbprints []string, wanted string) bool {
-	return slices.ContainsFunc(thumbprints, func(thumbprint string) bool { return strings.EqualFold(thumbprint, wanted) })
+	return slices.ContainsFunc(thumbprints, func(thumbprint string) bool {
+		return strings.EqualFold(thumbprint, wanted)
+	})
 }
 
 // concernsOneSet reports whether the other sets can be read after this error of [read].

@@ -33,9 +33,20 @@ func (h history) encryptedFull(clock, encryptor, tde string) {
 
 	lsn := chain.NewLSN(35, uint32(at(clock).Sub(at("00:00:00")).Seconds()), 1)
 	_, err := archivetest.Put(h.t.Context(), h.store, h.Archive, chain.Set{
-		ID: archive.NewSetID(), Kind: chain.Full, Database: "shop", Family: "F-shop", SetGUID: clock,
-		FirstFork: "shop", LastFork: "shop", FirstLSN: lsn, LastLSN: lsn,
-		Start: at(clock), End: at(clock), Finish: at(clock), Encryptor: encryptor, TDE: tde,
+		ID:        archive.NewSetID(),
+		Kind:      chain.Full,
+		Database:  "shop",
+		Family:    "F-shop",
+		SetGUID:   clock,
+		FirstFork: "shop",
+		LastFork:  "shop",
+		FirstLSN:  lsn,
+		LastLSN:   lsn,
+		Start:     at(clock),
+		End:       at(clock),
+		Finish:    at(clock),
+		Encryptor: encryptor,
+		TDE:       tde,
 	})
 	h.must(err)
 }

@@ -12,11 +12,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The master and msdb of a contained group are not restored. The new group creates its own, and gets the logins and jobs of the set,
-// so that it can have another name and another machine key, and so that no job runs unasked.
+// The master and msdb of a contained group are not restored. The new group creates its own, and gets the logins and
+// jobs of the set, so that it can have another name and another machine key, and so that no job runs unasked.
 
-// For returns the objects as a new server gets them. Those of a contained group go to the server itself unless it is contained too,
-// and those of any other server go inside a contained group. The logins then also stay outside, for databases that do not join.
+// For returns the objects as a new server gets them. Those of a contained group go to the server itself unless it is
+// contained too, and those of any other server go inside a contained group. The logins then also stay outside, for
+// databases that do not join.
 func (o Objects) For(contained bool) Objects {
 	in := o.Secrets.Inside
 	switch {
@@ -26,8 +27,12 @@ func (o Objects) For(contained bool) Objects {
 		o.Secrets.Jobs = nil
 	case !contained && o.Inside != nil:
 		o.Logins = before(o.Inside.Logins, o.Logins, sameLogin)
-		o.Messages = before(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool { return a.Number == b.Number })
-		o.Secrets.Jobs = before(in.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool { return strings.EqualFold(a.Name, b.Name) })
+		o.Messages = before(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool {
+			return a.Number == b.Number
+		})
+		o.Secrets.Jobs = before(in.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool {
+			return strings.EqualFold(a.Name, b.Name)
+		})
 		hashes := map[string]string{}
 		maps.Copy(hashes, o.Secrets.Hashes)
 		maps.Copy(hashes, in.Hashes)
@@ -52,7 +57,8 @@ func before[T any](first, others []T, same func(a, b T) bool) []T {
 // AllLogins returns the logins and server roles outside and inside, each name once.
 func (o Objects) AllLogins() []ag.Login { return o.For(false).Logins }
 
-// system reports whether a database is one of SQL Server's own: of the server, of the archive's contained group, or of the new one.
+// system reports whether a database is one of SQL Server's own: of the server, of the archive's contained
+// group, or of the new one.
 func (p *planner) system(l archive.Listed) bool { return l.System() || p.ofGroup(l.Name) }
 
 func (p *planner) ofGroup(database string) bool {
@@ -63,17 +69,20 @@ func (p *planner) ofGroup(database string) bool {
 func (p *planner) noteContainment() {
 	switch was, is := p.objects.Inside != nil, p.request.Contained != ""; {
 	case was && !is:
-		p.note("archive %s is that of a contained group, and %s is not one: the group's logins and jobs become the server's, and replace those of the same name", p.Archive, p.request.Name)
+		p.note("archive %s is that of a contained group, and %s is not one: the group's logins and jobs become the "+
+			"server's, and replace those of the same name", p.Archive, p.request.Name)
 	case is && !was && p.Set != "":
-		p.note("archive %s is not that of a contained group, and %s is one: the server's logins and jobs are restored inside the group", p.Archive, p.request.Name)
+		p.note("archive %s is not that of a contained group, and %s is one: "+
+			"the server's logins and jobs are restored inside the group", p.Archive, p.request.Name)
 	case was:
-		p.note("the contained group gets its logins and jobs back, but nothing else that was in %s and %s, such as credentials, linked servers and job history",
+		p.note("the contained group gets its logins and jobs back, but nothing else that was in %s and %s, "+
+			"such as credentials, linked servers and job history",
 			p.objects.Containment().Master(), p.objects.Containment().MSDB())
 	}
 }
 
-// list is [archive.List], but the master and msdb of a contained group do not count as user databases. A group that was created again
-// empty has backups of those, and must not hide the archive with the data.
+// list is [archive.List], but the master and msdb of a contained group do not count as user databases. A group that was
+// created again empty has backups of those, and must not hide the archive with the data.
 func list(ctx context.Context, s store.Store) ([]archive.Summary, error) {
 	all, err := archive.List(ctx, s)
 	for i := range all {

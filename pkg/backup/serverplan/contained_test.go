@@ -13,7 +13,12 @@ import (
 // containedGroup writes the backups and the set of the contained group demo.
 func (h history) containedGroup(clock string, databases ...string) {
 	h.t.Helper()
-	s := serverset.Set{Group: "demo", Replica: "demo-0", Recipient: h.key.Recipient().String(), Inside: &serverset.Inside{}}
+	s := serverset.Set{
+		Group:     "demo",
+		Replica:   "demo-0",
+		Recipient: h.key.Recipient().String(),
+		Inside:    &serverset.Inside{},
+	}
 	for _, name := range append(databases, "demo_master", "demo_msdb") {
 		h.database(name, "", clock)
 		s.Databases = append(s.Databases, serverset.Database{Name: name, Family: "F-" + name, Grouped: true})
@@ -28,7 +33,8 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 	t.Parallel()
 	s := storetest.New()
 	newHistory(t, s, "demo-aaaaaa", "prod/demo", "09:00:00").containedGroup("10:00:00", "orders")
-	newHistory(t, s, "demo-bbbbbb", "prod/demo", "11:00:00").containedGroup("12:00:00") // created again from Git, without data
+	// created again from Git, without data
+	newHistory(t, s, "demo-bbbbbb", "prod/demo", "11:00:00").containedGroup("12:00:00")
 	plain := newHistory(t, s, "plain-aaaaaa", "prod/plain", "09:00:00")
 	plain.database("demo_master", "", "10:00:00")
 	plain.set("10:00:00", "demo_master")
@@ -37,12 +43,33 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 		contained ag.Contained
 		want      []string
 	}{
-		"into a contained group": {from: backup.Recovery{Server: "demo"}, contained: "demo", want: []string{"demo-aaaaaa: orders;", "nothing else that was in demo_master"}},
-		"into another server":    {from: backup.Recovery{Server: "demo"}, contained: "", want: []string{"demo-aaaaaa: orders;", "is that of a contained group, and demo is not one"}},
-		"its master by name":     {from: backup.Recovery{Server: "demo", Databases: []string{"demo_master"}}, contained: "", want: []string{"has no backup of a database demo_master"}},
-		"an ordinary archive":    {from: backup.Recovery{Server: "plain"}, contained: "other", want: []string{"plain-aaaaaa: demo_master;", "is not that of a contained group"}},
+		"into a contained group": {
+			from:      backup.Recovery{Server: "demo"},
+			contained: "demo",
+			want:      []string{"demo-aaaaaa: orders;", "nothing else that was in demo_master"},
+		},
+		"into another server": {
+			from:      backup.Recovery{Server: "demo"},
+			contained: "",
+			want:      []string{"demo-aaaaaa: orders;", "is that of a contained group, and demo is not one"},
+		},
+		"its master by name": {
+			from:      backup.Recovery{Server: "demo", Databases: []string{"demo_master"}},
+			contained: "",
+			want:      []string{"has no backup of a database demo_master"},
+		},
+		"an ordinary archive": {
+			from:      backup.Recovery{Server: "plain"},
+			contained: "other",
+			want:      []string{"plain-aaaaaa: demo_master;", "is not that of a contained group"},
+		},
 	} {
-		p, _, err := Make(t.Context(), s, Request{Recovery: c.from, Namespace: "prod", Name: "demo", Contained: c.contained})
+		p, _, err := Make(t.Context(), s, Request{
+			Recovery:  c.from,
+			Namespace: "prod",
+			Name:      "demo",
+			Contained: c.contained,
+		})
 		got := p.Archive + ":"
 		for _, d := range p.Databases {
 			got += " " + d.Name
@@ -62,20 +89,32 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 	t.Parallel()
 	login := func(name, sid string) ag.Login { return ag.Login{Name: name, Kind: ag.LoginSQL, SID: sid} }
-	plain := Objects{Set: serverset.Set{Logins: []ag.Login{login("Web", "AA"), login("twin", "BB"), login("monitor", "CC")}}}
+	plain := Objects{
+		Set: serverset.Set{Logins: []ag.Login{login("Web", "AA"), login("twin", "BB"), login("monitor", "CC")}},
+	}
 	plain.Secrets = serverset.Secrets{Hashes: map[string]string{"BB": "old"}, Jobs: []ag.Job{{Name: "outer"}}}
-	if o := plain.For(true); len(o.Inside.Logins) != 3 || len(o.Logins) != 3 || len(o.Secrets.Inside.Jobs) != 1 || len(o.Secrets.Jobs) != 0 {
+	if o := plain.For(true); len(o.Inside.Logins) != 3 ||
+		len(o.Logins) != 3 ||
+		len(o.Secrets.Inside.Jobs) != 1 ||
+		len(o.Secrets.Jobs) != 0 {
 		t.Errorf("a job must not run twice, and logins are needed on both sides: %+v", o.Set)
 	}
 	contained := plain
 	contained.Inside = &serverset.Inside{Logins: []ag.Login{login("web", "DD"), login("renamed", "BB")}}
-	contained.Secrets.Inside = serverset.InsideSecrets{Hashes: map[string]string{"BB": "new"}, Jobs: []ag.Job{{Name: "inner"}}}
+	contained.Secrets.Inside = serverset.InsideSecrets{
+		Hashes: map[string]string{"BB": "new"},
+		Jobs:   []ag.Job{{Name: "inner"}},
+	}
 	o := contained.For(false)
 	var names []string
 	for _, l := range o.Logins {
 		names = append(names, l.Name)
 	}
-	if strings.Join(names, " ") != "web renamed monitor" || o.Secrets.Hashes["BB"] != "new" || len(o.Secrets.Jobs) != 2 || o.Inside != nil || plain.Secrets.Hashes["BB"] != "old" {
+	if strings.Join(names, " ") != "web renamed monitor" ||
+		o.Secrets.Hashes["BB"] != "new" ||
+		len(o.Secrets.Jobs) != 2 ||
+		o.Inside != nil ||
+		plain.Secrets.Hashes["BB"] != "old" {
 		t.Errorf("%q, %d jobs", names, len(o.Secrets.Jobs))
 	}
 }

@@ -49,7 +49,9 @@ func (p *planner) planDatabases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := each(ctx, found, func(ctx context.Context, c *candidate) error { return p.try(ctx, c, p.request.At) }); err != nil {
+	if err := each(ctx, found, func(ctx context.Context, c *candidate) error {
+		return p.try(ctx, c, p.request.At)
+	}); err != nil {
 		return err
 	}
 	if p.request.At.IsZero() {
@@ -71,15 +73,17 @@ func (p *planner) nothingThen(ctx context.Context) error {
 	}
 	all = slices.DeleteFunc(all, p.system)
 	if len(all) == 0 {
-		return refuse(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database", "name another archive")
+		return refuse(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database",
+			"name another archive")
 	}
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First
-	return refuse(backup.ObstacleTime, fmt.Sprintf("%s is before the first backup in archive %s", humanize.Exact(p.request.At), p.Archive),
+	return refuse(backup.ObstacleTime,
+		fmt.Sprintf("%s is before the first backup in archive %s", humanize.Exact(p.request.At), p.Archive),
 		"choose a time after "+humanize.Exact(first))
 }
 
-// existing returns the databases that the server had. The archive alone cannot tell a dropped database from one whose backups have
-// failed, so the server's own list decides wherever it can.
+// existing returns the databases that the server had. The archive alone cannot tell a dropped database from one whose
+// backups have failed, so the server's own list decides wherever it can.
 func (p *planner) existing(listed []archive.Listed) []*candidate {
 	var found []*candidate
 	var gone []string
@@ -101,11 +105,21 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 	}
 	for _, d := range o.Databases {
 		switch {
-		case p.setIsLater(), p.ofGroup(d.Name), slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name || strings.EqualFold(c.Family, d.Family) }):
+		case p.setIsLater(),
+			p.ofGroup(d.Name),
+			slices.ContainsFunc(found, func(c *candidate) bool {
+				return c.Name == d.Name || strings.EqualFold(c.Family, d.Family)
+			}):
 		case d.Excluded, d.Family == "":
 			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
 		default:
-			found = append(found, &candidate{Database: Database{Name: d.Name, Family: d.Family, Failure: "it existed, but the archive has no backup of it from that time"}})
+			found = append(found, &candidate{
+				Database: Database{
+					Name:    d.Name,
+					Family:  d.Family,
+					Failure: "it existed, but the archive has no backup of it from that time",
+				},
+			})
 		}
 	}
 	gone = slices.DeleteFunc(gone, func(name string) bool {
@@ -122,7 +136,8 @@ func (p *planner) setIsLater() bool {
 	return !p.request.At.IsZero() && p.objects.Time.After(p.request.At)
 }
 
-// remoteness is 0 for a database of the group, 1 for another one on the server that wrote the list, and 2 on any other server.
+// remoteness is 0 for a database of the group, 1 for another one on the server that wrote the list, and 2
+// on any other server.
 func (p *planner) remoteness(l archive.Listed) int {
 	switch l.Server {
 	case "":
@@ -172,7 +187,11 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 			for _, l := range listed {
 				names = append(names, l.Name)
 			}
-			return nil, refuse(backup.ObstacleDatabase, fmt.Sprintf("archive %s has no backup of a database %s from that time", p.Archive, name), "it has "+Some(names))
+			return nil, refuse(
+				backup.ObstacleDatabase,
+				fmt.Sprintf("archive %s has no backup of a database %s from that time", p.Archive, name),
+				"it has "+Some(names),
+			)
 		}
 	}
 	return chosen, nil
@@ -225,9 +244,9 @@ func (c *candidate) take(plan archive.Plan, at time.Time) {
 // longestRound bounds what is given up so that the databases have the same moment.
 const longestRound = time.Minute
 
-// alignLatest stops the databases of the last round of log backups at the same moment: the end of the first of these backups. A
-// database that has no backup in that round keeps its own end, because it was idle or the server was lost in mid-round. Going back to
-// that end with all others could lose an hour.
+// alignLatest stops the databases of the last round of log backups at the same moment: the end of the first of these
+// backups. A database that has no backup in that round keeps its own end, because it was idle or the server was lost in
+// mid-round. Going back to that end with all others could lose an hour.
 func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 	var newest, newestLog time.Time
 	for _, c := range found {
@@ -264,13 +283,15 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 	})
 }
 
-// reachRequested refuses a moment that the backups do not reach. Only a database whose backups end earlier, as those of an idle one
-// do, is restored to that end instead.
+// reachRequested refuses a moment that the backups do not reach. Only a database whose backups end earlier, as those of
+// an idle one do, is restored to that end instead.
 func (p *planner) reachRequested(ctx context.Context, found []*candidate, listed []archive.Listed) error {
 	p.Until = p.request.At
 	newest := slices.MaxFunc(listed, func(a, b archive.Listed) int { return a.Last.Compare(b.Last) }).Last
 	if p.Until.After(newest) {
-		return refuse(backup.ObstacleTime, fmt.Sprintf("%s is after the newest backup in archive %s, of %s", humanize.Exact(p.Until), p.Archive, humanize.Exact(newest)),
+		return refuse(backup.ObstacleTime,
+			fmt.Sprintf("%s is after the newest backup in archive %s, of %s",
+				humanize.Exact(p.Until), p.Archive, humanize.Exact(newest)),
 			"choose an earlier time, or none for the latest moment")
 	}
 	err := each(ctx, found, func(ctx context.Context, c *candidate) error {
@@ -318,7 +339,11 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 	}{
 		{names: excluded, text: "these databases " + absent + ", and are not restored"},
 		{names: earlier, text: "these databases have no later log backup, as is normal for idle ones"},
-		{names: encrypted, text: "these databases are encrypted, and cannot be restored without the recovery key or their certificates"},
+		{
+			names: encrypted,
+			text: "these databases are encrypted, and cannot be restored without the recovery key or " +
+				"their certificates",
+		},
 	} {
 		if len(list.names) > 0 {
 			p.Notes = slices.Insert(p.Notes, 0, list.text+": "+Some(list.names))
@@ -326,9 +351,12 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 	}
 	switch {
 	case len(found) == 0:
-		return refuse(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then", "choose an earlier time")
+		return refuse(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then",
+			"choose an earlier time")
 	case !slices.ContainsFunc(found, func(c *candidate) bool { return c.Failure == "" }):
-		return refuse(backup.ObstacleArchive, "no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure, "name another archive")
+		return refuse(backup.ObstacleArchive,
+			"no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure,
+			"name another archive")
 	}
 	return p.findCertificates(ctx, found)
 }

@@ -14,10 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// A database keeps its family through a restore, and a new one gets another. So an archive descends from an earlier one if the two
-// have a family of user databases in common.
+// A database keeps its family through a restore, and a new one gets another. So an archive descends from an earlier one
+// if the two have a family of user databases in common.
 
-// firstBackupWithin is how soon after its creation an archive gets a backup. If its oldest one is later, others can have expired.
+// firstBackupWithin is how soon after its creation an archive gets a backup. If its oldest one is later,
+// others can have expired.
 const firstBackupWithin = time.Hour
 
 // contents is what an archive has.
@@ -73,12 +74,21 @@ func (c contents) String() string {
 		}
 	}
 	slices.Sort(names)
-	return fmt.Sprintf("%s (%s to %s, %s: %s)", c.ID, humanize.Exact(c.Created.Truncate(time.Second)), humanize.Exact(c.Newest.Truncate(time.Second)), humanize.Size(bytes), Some(names))
+	return fmt.Sprintf(
+		"%s (%s to %s, %s: %s)",
+		c.ID,
+		humanize.Exact(c.Created.Truncate(time.Second)),
+		humanize.Exact(c.Newest.Truncate(time.Second)),
+		humanize.Size(bytes),
+		Some(names),
+	)
 }
 
 // lives reads the archives of one server that have user databases, the newest first.
 func lives(ctx context.Context, s store.Store, all []archive.Summary, of archive.Info) (found []contents, err error) {
-	for _, x := range histories(all, func(x archive.Summary) bool { return x.Name == of.Name && x.Namespace == of.Namespace }) {
+	for _, x := range histories(all, func(x archive.Summary) bool {
+		return x.Name == of.Name && x.Namespace == of.Namespace
+	}) {
 		c, err := contentsOf(ctx, s, x)
 		if err != nil {
 			return nil, err
@@ -88,9 +98,15 @@ func lives(ctx context.Context, s store.Store, all []archive.Summary, of archive
 	return found, nil
 }
 
-// checkDescent refuses an archive that the request does not name and that does not descend from the one before. It returns the
-// server's later archives that are known to have begun without the databases of the chosen one.
-func checkDescent(ctx context.Context, s store.Store, all []archive.Summary, chosen archive.Summary, r Request) (unrelated []contents, err error) {
+// checkDescent refuses an archive that the request does not name and that does not descend from the one before. It
+// returns the server's later archives that are known to have begun without the databases of the chosen one.
+func checkDescent(
+	ctx context.Context,
+	s store.Store,
+	all []archive.Summary,
+	chosen archive.Summary,
+	r Request,
+) (unrelated []contents, err error) {
 	found, err := lives(ctx, s, all, chosen.Info)
 	i := slices.IndexFunc(found, func(c contents) bool { return c.ID == chosen.ID })
 	if i < 0 {
@@ -102,7 +118,10 @@ func checkDescent(ctx context.Context, s store.Store, all []archive.Summary, cho
 			texts = append(texts, c.String())
 		}
 		return nil, refuse(backup.ObstacleArchive,
-			fmt.Sprintf("archive %s has none of the databases of the earlier archive %s, as when %s was created again empty", chosen.ID, found[i+1].ID, chosen.Name),
+			fmt.Sprintf(
+				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
+				chosen.ID, found[i+1].ID, chosen.Name,
+			),
 			"choose one with --restore-archive or restoreFrom.archive: "+Some(texts))
 	}
 	for _, c := range found[:i] {
@@ -113,8 +132,8 @@ func checkDescent(ctx context.Context, s store.Store, all []archive.Summary, cho
 	return unrelated, nil
 }
 
-// Unrestored describes the earlier archives of a server's name, unless one of them has a family of the server's databases. own
-// is the server's archive. The result is empty if there is nothing to tell.
+// Unrestored describes the earlier archives of a server's name, unless one of them has a family of the server's
+// databases. own is the server's archive. The result is empty if there is nothing to tell.
 func Unrestored(ctx context.Context, s store.Store, own archive.Info, families []string) (string, error) {
 	stem := own.ID[:strings.LastIndex(own.ID, "-")+1]
 	all, err := archive.ListSome(ctx, s, func(id string) bool { return id != own.ID && strings.HasPrefix(id, stem) })

@@ -11,9 +11,17 @@ import (
 )
 
 // withBackup returns the archive of a server that has a named backup, or else its newest one.
-func withBackup(ctx context.Context, from store.Store, all []archive.Summary, newest archive.Summary, name string) (archive.Summary, error) {
+func withBackup(
+	ctx context.Context,
+	from store.Store,
+	all []archive.Summary,
+	newest archive.Summary,
+	name string,
+) (archive.Summary, error) {
 	var found []archive.Summary
-	for _, s := range histories(all, func(s archive.Summary) bool { return s.Name == newest.Name && s.Namespace == newest.Namespace }) {
+	for _, s := range histories(all, func(s archive.Summary) bool {
+		return s.Name == newest.Name && s.Namespace == newest.Namespace
+	}) {
 		a, err := archive.Open(ctx, from, s.ID)
 		if err != nil {
 			return s, err
@@ -53,10 +61,13 @@ func (p *planner) planBackup(ctx context.Context) error {
 		}
 	}
 	if len(found) == 0 {
-		return refuse(backup.ObstacleDatabase, "backup "+p.backup.Name+" has only system databases", "choose another backup")
+		return refuse(backup.ObstacleDatabase, "backup "+p.backup.Name+" has only system databases",
+			"choose another backup")
 	}
 	for _, d := range p.objects.Databases {
-		if !p.setIsLater() && !p.ofGroup(d.Name) && !slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name }) {
+		if !p.setIsLater() &&
+			!p.ofGroup(d.Name) &&
+			!slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name }) {
 			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
 		}
 	}

@@ -25,14 +25,21 @@ func TestMake_FindsANamedBackupInAnEarlierArchive(t *testing.T) {
 		h.must(h.PutNamed(t.Context(), "old", "r1", at("23:00:00"), []chain.Set{p.Steps[0].Set}))
 	}
 	plan := func(name, want string) Plan {
-		p, _, err := Make(t.Context(), s, Request{Namespace: "data", Name: "copy", Recovery: backup.Recovery{Server: "demo", Backup: name, At: backup.NoMoment()}})
+		p, _, err := Make(t.Context(), s, Request{
+			Namespace: "data",
+			Name:      "copy",
+			Recovery:  backup.Recovery{Server: "demo", Backup: name, At: backup.NoMoment()},
+		})
 		if got := outcome(p, err); !strings.Contains(got, want) {
 			t.Errorf("%q: got %s, want %s", name, got, want)
 		}
 		return p
 	}
 	name(first)
-	if p := plan("old", "demo-a 12:05:00: shop; these databases are not in backup old, and are not restored: other"); first.Key(p.Set) != set {
+	if p := plan("old",
+		"demo-a 12:05:00: shop; these databases are not in backup old, and are not restored: other"); first.Key(
+		p.Set,
+	) != set {
 		t.Errorf("the logins are from %s", p.Set)
 	}
 	plan("new", "has no backup named new")

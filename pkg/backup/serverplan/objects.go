@@ -34,7 +34,8 @@ func ReadObjects(ctx context.Context, a *archive.Archive, set string, key server
 	}
 	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == set })
 	if i < 0 {
-		return Objects{}, refuse(backup.ObstacleFile, a.Key(set)+" is missing in the store", "put it back from a version or a copy of the bucket")
+		return Objects{}, refuse(backup.ObstacleFile, a.Key(set)+" is missing in the store",
+			"put it back from a version or a copy of the bucket")
 	}
 	return readWithLater(ctx, a, all[i:], key)
 }
@@ -86,9 +87,15 @@ func (p *planner) noteMissingKey() {
 	}
 }
 
-// readWithLater reads the first of the sets. It adds the certificates of later ones, because the log backup that covers a moment can need
-// one that was created after it. The newest set has all that no person has dropped; two more are read in case it does not open.
-func readWithLater(ctx context.Context, a *archive.Archive, sets []archive.ServerObject, key serverset.Key) (Objects, error) {
+// readWithLater reads the first of the sets. It adds the certificates of later ones, because the log backup that covers
+// a moment can need one that was created after it. The newest set has all that no person has dropped; two more are read
+// in case it does not open.
+func readWithLater(
+	ctx context.Context,
+	a *archive.Archive,
+	sets []archive.ServerObject,
+	key serverset.Key,
+) (Objects, error) {
 	o, err := read(ctx, a, sets[0], key)
 	if err != nil || key == nil {
 		return o, err
@@ -102,7 +109,9 @@ func readWithLater(ctx context.Context, a *archive.Archive, sets []archive.Serve
 			return Objects{}, err
 		}
 		for _, c := range later.Secrets.Certificates {
-			if !slices.ContainsFunc(o.Secrets.Certificates, func(has serverset.Certificate) bool { return has.Thumbprint == c.Thumbprint }) {
+			if !slices.ContainsFunc(o.Secrets.Certificates, func(has serverset.Certificate) bool {
+				return has.Thumbprint == c.Thumbprint
+			}) {
 				o.Secrets.Certificates = append(o.Secrets.Certificates, c)
 			}
 		}
@@ -126,7 +135,8 @@ func read(ctx context.Context, a *archive.Archive, at archive.ServerObject, key 
 	case err == nil:
 		return o, nil
 	case errors.Is(err, serverset.ErrWrongKey):
-		err = refuse(backup.ObstacleKey, "the recovery key does not open archive "+a.Info().ID, "use the key whose public half is "+o.Recipient)
+		err = refuse(backup.ObstacleKey, "the recovery key does not open archive "+a.Info().ID,
+			"use the key whose public half is "+o.Recipient)
 	case errors.Is(err, serverset.ErrNewerFormat):
 		err = refuse(backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", at.Key, err), "update kubectl-mssql")
 	case errors.Is(err, serverset.ErrDamaged):

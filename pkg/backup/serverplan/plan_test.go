@@ -52,7 +52,12 @@ func newHistory(t *testing.T, s *storetest.Memory, id, server, created string) h
 	namespace, name, _ := strings.Cut(server, "/")
 	var err error
 	h.key, _ = age.GenerateX25519Identity()
-	h.Archive, err = archive.Create(t.Context(), s, archive.Info{ID: id, Namespace: namespace, Name: name, Created: at(created)})
+	h.Archive, err = archive.Create(t.Context(), s, archive.Info{
+		ID:        id,
+		Namespace: namespace,
+		Name:      name,
+		Created:   at(created),
+	})
 	h.must(err)
 	return h
 }
@@ -65,9 +70,21 @@ func (h history) database(name, server string, times ...string) {
 			continue
 		}
 		s := chain.Set{
-			ID: archive.NewSetID(), Kind: chain.Log, Database: name, Family: cmp.Or(h.family, "F-"+name), Server: server, SetGUID: name + clock, FirstFork: name, LastFork: name,
-			FirstLSN: chain.NewLSN(35, uint32(8*i), 1), LastLSN: chain.NewLSN(35, uint32(8*i+8), 1), //nolint:gosec // small
-			Start: at(clock), End: at(clock), Finish: at(clock).Add(time.Millisecond), RecoveryModel: "FULL", DatabaseBytes: int64(len(name)) << 20,
+			ID:            archive.NewSetID(),
+			Kind:          chain.Log,
+			Database:      name,
+			Family:        cmp.Or(h.family, "F-"+name),
+			Server:        server,
+			SetGUID:       name + clock,
+			FirstFork:     name,
+			LastFork:      name,
+			FirstLSN:      chain.NewLSN(35, uint32(8*i), 1),
+			LastLSN:       chain.NewLSN(35, uint32(8*i+8), 1), //nolint:gosec // small
+			Start:         at(clock),
+			End:           at(clock),
+			Finish:        at(clock).Add(time.Millisecond),
+			RecoveryModel: "FULL",
+			DatabaseBytes: int64(len(name)) << 20,
 		}
 		if i == 0 {
 			s.Kind = chain.Full
@@ -80,10 +97,21 @@ func (h history) database(name, server string, times ...string) {
 // set writes a set with one login and one certificate that are named after its time. A database "name!" is excluded.
 func (h history) set(clock string, databases ...string) string {
 	h.t.Helper()
-	s := serverset.Set{Group: "demo", Replica: "demo-0", LogIntervalSeconds: 300, Recipient: h.key.Recipient().String(), Logins: []ag.Login{{Name: clock, Kind: ag.LoginSQL}}}
+	s := serverset.Set{
+		Group:              "demo",
+		Replica:            "demo-0",
+		LogIntervalSeconds: 300,
+		Recipient:          h.key.Recipient().String(),
+		Logins:             []ag.Login{{Name: clock, Kind: ag.LoginSQL}},
+	}
 	for _, text := range databases {
 		name, excluded := strings.CutSuffix(text, "!")
-		s.Databases = append(s.Databases, serverset.Database{Name: name, Family: "F-" + name, Grouped: true, Excluded: excluded})
+		s.Databases = append(s.Databases, serverset.Database{
+			Name:     name,
+			Family:   "F-" + name,
+			Grouped:  true,
+			Excluded: excluded,
+		})
 	}
 	data, err := serverset.Encode(s, serverset.Secrets{Certificates: []serverset.Certificate{{Thumbprint: clock}}})
 	h.must(err)
@@ -129,13 +157,36 @@ func TestMake_ChoosesDatabasesAndTheirMoment(t *testing.T) {
 		from backup.Recovery
 		want []string
 	}{
-		"the latest moment":  {from: backup.Recovery{}, want: []string{"14:00:01: ledger idle=13:10:00 shop new x=outside unsaved=failed;", "not restored: old", "not restored: cache", "idle ones: idle"}},
-		"before the drop":    {from: backup.Recovery{At: at("13:20:00")}, want: []string{"13:20:00: ledger idle=13:10:00 shop old x=outside;"}},
-		"one database":       {from: backup.Recovery{Databases: []string{"ledger"}}, want: []string{"14:00:03: ledger;"}},
+		"the latest moment": {
+			from: backup.Recovery{},
+			want: []string{
+				"14:00:01: ledger idle=13:10:00 shop new x=outside unsaved=failed;",
+				"not restored: old",
+				"not restored: cache",
+				"idle ones: idle",
+			},
+		},
+		"before the drop": {
+			from: backup.Recovery{At: at("13:20:00")},
+			want: []string{"13:20:00: ledger idle=13:10:00 shop old x=outside;"},
+		},
+		"one database": {
+			from: backup.Recovery{Databases: []string{"ledger"}},
+			want: []string{"14:00:03: ledger;"},
+		},
 		"a dropped database": {from: backup.Recovery{Databases: []string{"old"}}, want: []string{"13:30:00: old;"}},
-		"an unknown name":    {from: backup.Recovery{Databases: []string{"Ledger"}}, want: []string{"UnknownDatabase: ", "it has idle, ledger"}},
-		"too early":          {from: backup.Recovery{At: at("11:00:00")}, want: []string{"Time: ", "choose a time after 2026-12-17T12:01:00"}},
-		"too late":           {from: backup.Recovery{At: at("15:00:00")}, want: []string{"Time: ", "of 2026-12-17T14:00:03"}},
+		"an unknown name": {
+			from: backup.Recovery{Databases: []string{"Ledger"}},
+			want: []string{"UnknownDatabase: ", "it has idle, ledger"},
+		},
+		"too early": {
+			from: backup.Recovery{At: at("11:00:00")},
+			want: []string{"Time: ", "choose a time after 2026-12-17T12:01:00"},
+		},
+		"too late": {
+			from: backup.Recovery{At: at("15:00:00")},
+			want: []string{"Time: ", "of 2026-12-17T14:00:03"},
+		},
 	} {
 		c.from.Archive = "demo-a"
 		p, _, err := Make(t.Context(), h.store, Request{Recovery: c.from})
@@ -153,7 +204,8 @@ func TestMake_RefusesAMomentInAHole(t *testing.T) {
 	h.database("ledger", "", "12:01:00", "13:00:00", "-", "14:00:00")
 	h.database("shop", "", "12:01:00", "13:00:00", "13:30:00", "14:00:00")
 	p, _, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a", At: at("13:45:00")}})
-	if got := outcome(p, err); !strings.HasPrefix(got, "Time: cannot restore ledger") || !strings.Contains(got, "13:00:00") {
+	if got := outcome(p, err); !strings.HasPrefix(got, "Time: cannot restore ledger") ||
+		!strings.Contains(got, "13:00:00") {
 		t.Error(got)
 	}
 }
@@ -163,8 +215,11 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 	s := storetest.New()
 	own := storetest.New()
 	for _, a := range [][]string{
-		{"demo-a", "data/demo", "10:00:00", "11:00:00"}, {"demo-b", "data/demo", "12:00:00", "13:00:00"}, {"demo-c", "test/demo", "12:30:00", "13:30:00"},
-		{"twin-a", "data/twin", "10:00:00", "13:00:00"}, {"twin-b", "data/twin", "11:00:00", "13:00:00"},
+		{"demo-a", "data/demo", "10:00:00", "11:00:00"},
+		{"demo-b", "data/demo", "12:00:00", "13:00:00"},
+		{"demo-c", "test/demo", "12:30:00", "13:30:00"},
+		{"twin-a", "data/twin", "10:00:00", "13:00:00"},
+		{"twin-b", "data/twin", "11:00:00", "13:00:00"},
 	} {
 		newHistory(t, s, a[0], a[1], a[2]).database("shop", "", a[2], a[3])
 	}
@@ -180,13 +235,37 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 		{target: "dr/demo", from: backup.Recovery{Server: "demo"}, want: "Archive: several namespaces"},
 		{target: "data/other", from: backup.Recovery{Server: "demo", At: at("10:30:00")}, want: "demo-a 10:30:00"},
 		{target: "data/twin", from: backup.Recovery{Server: "twin"}, want: "Archive: two servers with the name twin"},
-		{target: "data/demo", from: backup.Recovery{Server: "typo"}, want: "name one of these archives: demo-c (test/demo, until"},
-		{target: "data/demo", from: backup.Recovery{Archive: "demo-z"}, want: "Archive: the store has no archive demo-z"},
-		{target: "data/demo", from: backup.Recovery{Archive: "demo-a"}, want: "NewerArchive: demo has a newer archive than demo-a: demo-b"},
+		{
+			target: "data/demo",
+			from:   backup.Recovery{Server: "typo"},
+			want:   "name one of these archives: demo-c (test/demo, until",
+		},
+		{
+			target: "data/demo",
+			from:   backup.Recovery{Archive: "demo-z"},
+			want:   "Archive: the store has no archive demo-z",
+		},
+		{
+			target: "data/demo",
+			from:   backup.Recovery{Archive: "demo-a"},
+			want:   "NewerArchive: demo has a newer archive than demo-a: demo-b",
+		},
 		{target: "data/demo", from: backup.Recovery{Server: "demo", At: at("10:30:00")}, want: "NewerArchive"},
-		{target: "data/demo", from: backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-old"}, want: "NewerArchive"},
-		{target: "data/demo", from: backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-b"}, want: "demo-a 11:00:00"},
-		{target: "data/copy", from: backup.Recovery{Archive: "demo-b"}, want: "NewerArchive: copy has a newer archive than demo-b: copy-a"},
+		{
+			target: "data/demo",
+			from:   backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-old"},
+			want:   "NewerArchive",
+		},
+		{
+			target: "data/demo",
+			from:   backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-b"},
+			want:   "demo-a 11:00:00",
+		},
+		{
+			target: "data/copy",
+			from:   backup.Recovery{Archive: "demo-b"},
+			want:   "NewerArchive: copy has a newer archive than demo-b: copy-a",
+		},
 	} {
 		r := Request{Recovery: c.from, Own: own}
 		r.Namespace, r.Name, _ = strings.Cut(c.target, "/")
@@ -204,15 +283,26 @@ func TestMake_TakesTheObjectsOfThatTime(t *testing.T) {
 	h.set("12:05:00", "shop")
 	h.set("13:00:00", "shop")
 	h.store.Poke(h.set("13:30:00", "shop"), []byte("{"))
-	for moment, want := range map[time.Time]string{at("12:02:00"): "12:05:00 2", at("12:59:00"): "12:05:00 2", {}: "13:00:00 1"} {
-		p, o, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a", At: moment}, Key: serverset.Key{h.key}})
+	for moment, want := range map[time.Time]string{
+		at("12:02:00"): "12:05:00 2",
+		at("12:59:00"): "12:05:00 2",
+		{}:             "13:00:00 1",
+	} {
+		p, o, err := Make(t.Context(), h.store, Request{
+			Recovery: backup.Recovery{Archive: "demo-a", At: moment},
+			Key:      serverset.Key{h.key},
+		})
 		h.must(err)
-		if got := fmt.Sprint(o.Logins[0].Name, " ", len(o.Secrets.Certificates)); got != want || strings.Contains(outcome(p, nil), "is damaged") != moment.IsZero() {
+		if got := fmt.Sprint(o.Logins[0].Name, " ", len(o.Secrets.Certificates)); got != want ||
+			strings.Contains(outcome(p, nil), "is damaged") != moment.IsZero() {
 			t.Errorf("at %s: got %s, want %s; %q", moment, got, want, p.Notes)
 		}
 	}
 	other, _ := age.GenerateX25519Identity()
-	p, _, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a"}, Key: serverset.Key{other}})
+	p, _, err := Make(t.Context(), h.store, Request{
+		Recovery: backup.Recovery{Archive: "demo-a"},
+		Key:      serverset.Key{other},
+	})
 	if got := outcome(p, err); !strings.HasPrefix(got, "Key: ") || !strings.HasSuffix(got, h.key.Recipient().String()) {
 		t.Error(got)
 	}
@@ -227,10 +317,17 @@ func TestMake_TakesTheCertificatesOfLaterTimes(t *testing.T) {
 		h.set(moment, "shop")
 	}
 	h.store.Poke(h.set("13:50:00", "shop"), []byte("{"))
-	_, o, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a", At: at("12:59:00")}, Key: serverset.Key{h.key}})
+	_, o, err := Make(t.Context(), h.store, Request{
+		Recovery: backup.Recovery{Archive: "demo-a", At: at("12:59:00")},
+		Key:      serverset.Key{h.key},
+	})
 	h.must(err)
-	if !slices.ContainsFunc(o.Secrets.Certificates, func(c serverset.Certificate) bool { return c.Thumbprint == "13:40:00" }) || o.Logins[0].Name != "12:05:00" {
-		t.Errorf("got the logins of %s, and %d certificates without the newest", o.Logins[0].Name, len(o.Secrets.Certificates))
+	if !slices.ContainsFunc(o.Secrets.Certificates, func(c serverset.Certificate) bool {
+		return c.Thumbprint == "13:40:00"
+	}) ||
+		o.Logins[0].Name != "12:05:00" {
+		t.Errorf("got the logins of %s, and %d certificates without the newest",
+			o.Logins[0].Name, len(o.Secrets.Certificates))
 	}
 }
 
@@ -253,7 +350,8 @@ func TestMake_AnEmptyServerDoesNotHideTheBackups(t *testing.T) {
 		}
 	}
 	later("demo-empty", "12:00:00", "new", "12:00:00", "12:01:00")
-	expect(backup.Recovery{Server: "demo"}, "Archive: ", "demo-empty (", "demo-real (2026-12-17T08:00:00Z to 2026-12-17T11:00:00Z, 4", "shop)")
+	expect(backup.Recovery{Server: "demo"}, "Archive: ", "demo-empty (",
+		"demo-real (2026-12-17T08:00:00Z to 2026-12-17T11:00:00Z, 4", "shop)")
 	expect(backup.Recovery{Archive: "demo-empty"}, "demo-empty 12:01:00")
 	expect(backup.Recovery{Archive: "demo-real"}, "demo-real 11:00:00", "demo-empty")
 	expect(backup.Recovery{Server: "demo", At: at("10:00:00")}, "demo-real 10:00:00")
@@ -273,7 +371,9 @@ func TestMake_HasNoMisleadingNotes(t *testing.T) {
 	}
 	h.set("13:30:00", "ledger", "shop")
 	p, _, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a"}})
-	if got := outcome(p, err); strings.Contains(got, "idle") || strings.Contains(got, "_restored_") || !strings.Contains(got, "is missing") {
+	if got := outcome(p, err); strings.Contains(got, "idle") ||
+		strings.Contains(got, "_restored_") ||
+		!strings.Contains(got, "is missing") {
 		t.Error(got)
 	}
 }

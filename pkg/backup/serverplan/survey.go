@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 )
 
-// Survey returns the databases and objects that a plan for the latest moment has. It plans no database, so the result has no
-// times and sizes, and a Failure only for a database without backups.
+// Survey returns the databases and objects that a plan for the latest moment has. It plans no database, so the result
+// has no times and sizes, and a Failure only for a database without backups.
 func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, error) {
 	p := planner{archive: a, request: r, Plan: Plan{Archive: a.Info().ID}}
 	if err := p.findObjects(ctx); err != nil {
@@ -40,12 +40,16 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 	return p.Plan, p.objects, nil
 }
 
-// Fate says what a survey shows of a database that an earlier one has found. It is gone only if another database has its name, or
-// the server's own list does not have it among those with backups. Otherwise now is what is known about it.
+// Fate says what a survey shows of a database that an earlier one has found. It is gone only if another
+// database has its name, or the server's own list does not have it among those with backups. Otherwise
+// now is what is known about it.
 func (p Plan) Fate(o Objects, was Database) (now Database, gone bool) {
 	i := slices.IndexFunc(p.Databases, func(d Database) bool { return d.Name == was.Name })
 	if i < 0 {
-		return was, p.Set != "" && !slices.ContainsFunc(o.Databases, func(d serverset.Database) bool { return d.Name == was.Name && !d.Excluded })
+		return was, p.Set != "" &&
+			!slices.ContainsFunc(o.Databases, func(d serverset.Database) bool {
+				return d.Name == was.Name && !d.Excluded
+			})
 	}
 	switch now = p.Databases[i]; {
 	case was.Failure != "":

@@ -28,6 +28,9 @@ func EndOf(s chain.Set) End {
 
 // Within reports whether a database that was restored up to a set contains the end.
 func (e End) Within(last chain.Set) bool {
-	return last.Database == e.Database && strings.EqualFold(last.Family, e.Family) && strings.EqualFold(last.LastFork, e.Fork) &&
-		last.Epoch >= e.Epoch && !last.LastLSN.Less(e.LSN)
+	return last.Database == e.Database &&
+		strings.EqualFold(last.Family, e.Family) &&
+		strings.EqualFold(last.LastFork, e.Fork) &&
+		last.Epoch >= e.Epoch &&
+		!last.LastLSN.Less(e.LSN)
 }

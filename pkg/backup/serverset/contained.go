@@ -8,7 +8,8 @@ type Inside struct {
 	Messages []ag.UserMessage `json:"messages,omitempty"`
 }
 
-// InsideSecrets is the rest of it. The group's certificates are among those of the server, where SQL Server looks for them too.
+// InsideSecrets is the rest of it. The group's certificates are among those of the server, where SQL
+// Server looks for them too.
 type InsideSecrets struct {
 	Hashes map[string]string `json:"hashes,omitempty"`
 	Jobs   []ag.Job          `json:"jobs,omitempty"`

@@ -1,5 +1,6 @@
-// Package serverset is the format of the objects in an archive's folder server/: what a server has outside its databases. A set
-// is one JSON document. Its secrets are a second document inside it, encrypted with age for the recovery key.
+// Package serverset is the format of the objects in an archive's folder server/: what a server has
+// outside its databases. A set is one JSON document. Its secrets are a second document inside it,
+// encrypted with age for the recovery key.
 package serverset
 
 import (
@@ -33,7 +34,8 @@ type Set struct {
 	// Objects has, by SID, the name of the SQLServerLogin that declares a login.
 	Objects  map[string]string `json:"objects,omitempty"`
 	Messages []ag.UserMessage  `json:"messages,omitempty"`
-	// ContainedAuthentication is the setting "contained database authentication". Without it, a server refuses to restore a contained database.
+	// ContainedAuthentication is the setting "contained database authentication". Without it, a server refuses to
+	// restore a contained database.
 	ContainedAuthentication bool `json:"containedAuthentication,omitempty"`
 	// Inside is nil unless the group is contained.
 	Inside *Inside `json:"inside,omitempty"`
@@ -100,7 +102,8 @@ func Encode(s Set, secrets Secrets) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
 	}
-	s.FormatVersion, s.Sealed, s.Jobs, s.Certificates = FormatVersion, sealed.String(), len(secrets.Jobs), len(secrets.Certificates)
+	s.FormatVersion, s.Sealed, s.Jobs, s.Certificates = FormatVersion, sealed.String(), len(secrets.Jobs),
+		len(secrets.Certificates)
 	s.Jobs, s.Logins = s.Jobs+len(secrets.Inside.Jobs), withoutHashes(s.Logins)
 	s.Thumbprints = nil
 	for _, certificate := range secrets.Certificates {

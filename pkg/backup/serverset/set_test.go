@@ -16,9 +16,14 @@ func example(t testing.TB) (data []byte, key *age.X25519Identity, secrets Secret
 	t.Helper()
 	key, _ = age.GenerateX25519Identity()
 	secrets = Secrets{
-		Hashes: map[string]string{"A1": "0200HUSH"}, Jobs: []ag.Job{{Name: "HUSH"}}, Certificates: []Certificate{{Name: "tde", Private: "HUSH", Password: "HUSH"}},
+		Hashes:       map[string]string{"A1": "0200HUSH"},
+		Jobs:         []ag.Job{{Name: "HUSH"}},
+		Certificates: []Certificate{{Name: "tde", Private: "HUSH", Password: "HUSH"}},
 	}
-	data, err := Encode(Set{Recipient: key.Recipient().String(), Logins: []ag.Login{{Name: "we]b 😀", SID: "A1", Hash: ag.PasswordHash("HUSH")}}}, secrets)
+	data, err := Encode(Set{
+		Recipient: key.Recipient().String(),
+		Logins:    []ag.Login{{Name: "we]b 😀", SID: "A1", Hash: ag.PasswordHash("HUSH")}},
+	}, secrets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +34,11 @@ func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 	t.Parallel()
 	data, key, secrets := example(t)
 	s, err := Decode(data)
-	if err != nil || s.Logins[0].Name != "we]b 😀" || s.Logins[0].Hash != nil || s.Jobs != 1 || strings.Contains(string(data)+fmt.Sprintf("%+v", secrets), "HUSH") {
+	if err != nil ||
+		s.Logins[0].Name != "we]b 😀" ||
+		s.Logins[0].Hash != nil ||
+		s.Jobs != 1 ||
+		strings.Contains(string(data)+fmt.Sprintf("%+v", secrets), "HUSH") {
 		t.Fatalf("%v in %s", err, data)
 	}
 	if got, err := s.Open(Key{key}); err != nil || !reflect.DeepEqual(got, secrets) {
@@ -48,8 +57,11 @@ func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 func TestDecodeRefusesWhatItCannotRead(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]error{
-		`{"formatVersion":2,"logins":"other"}`: ErrNewerFormat, `{"formatVersion":1,"logins":7}`: ErrDamaged, `{}`: ErrDamaged, `{"formatV`: ErrDamaged,
-		`{"formatVersion":1,"later":true}`: nil,
+		`{"formatVersion":2,"logins":"other"}`: ErrNewerFormat,
+		`{"formatVersion":1,"logins":7}`:       ErrDamaged,
+		`{}`:                                   ErrDamaged,
+		`{"formatV`:                            ErrDamaged,
+		`{"formatVersion":1,"later":true}`:     nil,
 	} {
 		if _, err := Decode([]byte(text)); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", text, err, want)
@@ -65,8 +77,14 @@ func TestParseKeyReadsWhatPeoplePaste(t *testing.T) {
 			t.Errorf("%q: %v", form, err)
 		}
 	}
-	for text, says := range map[string]string{key.Recipient().String(): "only the public half", key.String()[:70]: "not a recovery key", "": "not a recovery key"} {
-		if _, err := ParseKey(text); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), key.String()[20:40]) {
+	for text, says := range map[string]string{
+		key.Recipient().String(): "only the public half",
+		key.String()[:70]:        "not a recovery key",
+		"":                       "not a recovery key",
+	} {
+		if _, err := ParseKey(text); err == nil ||
+			!strings.Contains(err.Error(), says) ||
+			strings.Contains(err.Error(), key.String()[20:40]) {
 			t.Errorf("got %v, want %s", err, says)
 		}
 	}
@@ -80,7 +98,10 @@ func FuzzDecode(f *testing.F) {
 		if err == nil {
 			_, err = s.Open(Key{key})
 		}
-		if err != nil && !errors.Is(err, ErrDamaged) && !errors.Is(err, ErrNewerFormat) && !errors.Is(err, ErrWrongKey) {
+		if err != nil &&
+			!errors.Is(err, ErrDamaged) &&
+			!errors.Is(err, ErrNewerFormat) &&
+			!errors.Is(err, ErrWrongKey) {
 			t.Errorf("an error that can quote a secret: %v", err)
 		}
 	})

@@ -13,9 +13,9 @@ var ErrCannotDelete = errors.New("old backups cannot be deleted")
 
 const probeText = "kubectl-mssql writes, reads and deletes this object to check its rights. It is safe to delete.\n"
 
-// Check lists, writes, reads and deletes one small object, and returns the first failure. Each caller must use a key of its
-// own, and the same key each time, so that a store that refuses deletes collects no objects. versioned is true if the store keeps
-// what is deleted.
+// Check lists, writes, reads and deletes one small object, and returns the first failure. Each caller must use a key of
+// its own, and the same key each time, so that a store that refuses deletes collects no objects. versioned is true if
+// the store keeps what is deleted.
 func Check(ctx context.Context, s Store, key string) (versioned bool, err error) {
 	left := false
 	for o, err := range s.List(ctx, Query{Prefix: key}) {

@@ -10,11 +10,12 @@ type Reason string
 
 // The failures that need different remedies.
 const (
-	ReasonNotFound    Reason = "NotFound"      // the object does not exist; the bucket does
-	ReasonTooLarge    Reason = "TooLarge"      // the object is above a limit
-	ReasonDamaged     Reason = "Damaged"       // the object does not have the size or content that it must have
-	ReasonArchived    Reason = "Archived"      // the object is in a storage class that cannot be read at once
-	ReasonLocked      Reason = "Locked"        // a lock, an immutability policy, a lease or a snapshot protects the object
+	ReasonNotFound Reason = "NotFound" // the object does not exist; the bucket does
+	ReasonTooLarge Reason = "TooLarge" // the object is above a limit
+	ReasonDamaged  Reason = "Damaged"  // the object does not have the size or content that it must have
+	ReasonArchived Reason = "Archived" // the object is in a storage class that cannot be read at once
+	// a lock, an immutability policy, a lease or a snapshot protects the object
+	ReasonLocked      Reason = "Locked"
 	ReasonInvalid     Reason = "InvalidStore"  // the location, the Secret or a key is malformed
 	ReasonKey         Reason = "KeyRefused"    // the credentials are wrong, expired or missing
 	ReasonDenied      Reason = "AccessDenied"  // the credentials lack a right
@@ -32,7 +33,8 @@ const (
 	ReasonOther       Reason = "StoreError"    // any other failure
 )
 
-// ErrNotFound matches, with [errors.Is], the failure for an object that does not exist. A missing bucket does not match.
+// ErrNotFound matches, with [errors.Is], the failure for an object that does not exist. A missing bucket
+// does not match.
 var ErrNotFound = errors.New("the object does not exist")
 
 // Error is a failure that a user can act on. The same cause gives the same text, without request ids and secrets.
@@ -58,8 +60,9 @@ func NotFound(host, key string) *Error {
 // Archived is the failure for an object that cannot be read at once.
 func Archived(host, key string) *Error {
 	return &Error{
-		Reason: ReasonArchived, Message: fmt.Sprintf("%s in %s is in an archive tier", key, host),
-		Remedy: "restore the object to a storage class that can be read at once",
+		Reason:  ReasonArchived,
+		Message: fmt.Sprintf("%s in %s is in an archive tier", key, host),
+		Remedy:  "restore the object to a storage class that can be read at once",
 	}
 }
 

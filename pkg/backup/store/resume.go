@@ -16,8 +16,8 @@ var ErrNoRanges = errors.New("the store cannot continue a download")
 type Resumer interface {
 	// ResumeUpload is [Store.Upload], but after a failure that can pass the parts stay in the store.
 	ResumeUpload(ctx context.Context, key string, from io.ReaderAt, size int64, j Journal, progress Progress) error
-	// ResumeDownload reads ranges of one version of an object concurrently. It returns [ErrNoRanges], and writes nothing, if the
-	// store has no ranges or no ETags, or the object has another size.
+	// ResumeDownload reads ranges of one version of an object concurrently. It returns [ErrNoRanges], and writes
+	// nothing, if the store has no ranges or no ETags, or the object has another size.
 	ResumeDownload(ctx context.Context, key string, to io.WriterAt, size int64, j Journal, progress Progress) error
 }
 

@@ -18,7 +18,11 @@ import (
 // the URL or "?" before a SAS token. A failure is an [*Error] and quotes no value.
 //
 // Without a Secret, the caller uses backup.Credentials{For: location}, which selects the cloud identity.
-func CredentialsFromSecret(location backup.Location, origin string, data map[string][]byte) (backup.Credentials, error) {
+func CredentialsFromSecret(
+	location backup.Location,
+	origin string,
+	data map[string][]byte,
+) (backup.Credentials, error) {
 	s := secret{origin: origin, data: data}
 	c := backup.Credentials{Origin: origin, For: location}
 	var err error
@@ -85,7 +89,8 @@ func (s secret) check(required []string, optional ...string) error {
 		case v == "" && slices.Contains(required, key):
 			return s.invalid("%s in %s is empty", key, s.origin)
 		case strings.ContainsFunc(v, func(r rune) bool { return r < ' ' || r > '~' }):
-			return s.invalid("%s in %s has a line break or a character that is not ASCII; it must be one line of plain text, "+
+			return s.invalid("%s in %s has a line break or a character that is not ASCII; "+
+				"it must be one line of plain text, "+
 				"encoded as base64 only under data", key, s.origin)
 		}
 	}

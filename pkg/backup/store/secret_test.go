@@ -24,15 +24,26 @@ func data(pairs ...string) map[string][]byte {
 }
 
 func TestCredentialsFromSecret_RemovesWhatPastingAdds(t *testing.T) {
-	for _, pasted := range []string{"a/b+c=", "a/b+c=\n", "\ufeffa/b+c=\r\n", ` "a/b+c=" `, "'a/b+c=\n'", "“a/b+c=”\u00a0"} {
-		c, err := CredentialsFromSecret(inS3, "Secret s", data(backup.KeyAccessKeyID, pasted, backup.KeySecretAccessKey, pasted, backup.KeySessionToken, pasted))
-		want := backup.Credentials{AccessKeyID: "a/b+c=", SecretAccessKey: "a/b+c=", SessionToken: "a/b+c=", Origin: "Secret s", For: inS3}
+	for _, pasted := range []string{
+		"a/b+c=", "a/b+c=\n", "\ufeffa/b+c=\r\n", ` "a/b+c=" `, "'a/b+c=\n'", "“a/b+c=”\u00a0",
+	} {
+		c, err := CredentialsFromSecret(inS3, "Secret s",
+			data(backup.KeyAccessKeyID, pasted, backup.KeySecretAccessKey, pasted, backup.KeySessionToken, pasted))
+		want := backup.Credentials{
+			AccessKeyID:     "a/b+c=",
+			SecretAccessKey: "a/b+c=",
+			SessionToken:    "a/b+c=",
+			Origin:          "Secret s",
+			For:             inS3,
+		}
 		if err != nil || c != want {
 			t.Errorf("%q gives %q, %v", pasted, c.SecretAccessKey, err)
 		}
 	}
 	const token = "sv=2024&sig=a%2Fb%3D"
-	for _, before := range []string{"", "?", "https://account.example/sql?", "BlobEndpoint=https://account.example/;SharedAccessSignature="} {
+	for _, before := range []string{
+		"", "?", "https://account.example/sql?", "BlobEndpoint=https://account.example/;SharedAccessSignature=",
+	} {
 		c, err := CredentialsFromSecret(inAzure, "Secret s", data(backup.KeySASToken, `"`+before+token+"\"\n"))
 		if err != nil || c.SASToken != token {
 			t.Errorf("%q gives %q, %v", before, c.SASToken, err)
@@ -46,15 +57,34 @@ func TestCredentialsFromSecret_SaysWhatIsWrong(t *testing.T) {
 		data     map[string][]byte
 		want     string
 	}{
-		{location: inS3, data: data("secretKey", "hunter2", "accessKey", "hunter2"),
-			want: "Secret s has no key AWS_ACCESS_KEY_ID and no key AWS_SECRET_ACCESS_KEY (it has accessKey, secretKey)"},
-		{location: inS3, data: data(backup.KeyAccessKeyID, "hunter2", backup.KeySecretAccessKey, `""`), want: "AWS_SECRET_ACCESS_KEY in Secret s is empty"},
-		{location: inS3, data: data(backup.KeyAccessKeyID, "hunter2\nhunter2", backup.KeySecretAccessKey, "x"), want: "AWS_ACCESS_KEY_ID in Secret s has a line break"},
+		{
+			location: inS3,
+			data:     data("secretKey", "hunter2", "accessKey", "hunter2"),
+			want: "Secret s has no key AWS_ACCESS_KEY_ID and no key AWS_SECRET_ACCESS_KEY (it has " +
+				"accessKey, secretKey)",
+		},
+		{
+			location: inS3,
+			data:     data(backup.KeyAccessKeyID, "hunter2", backup.KeySecretAccessKey, `""`),
+			want:     "AWS_SECRET_ACCESS_KEY in Secret s is empty",
+		},
+		{
+			location: inS3,
+			data:     data(backup.KeyAccessKeyID, "hunter2\nhunter2", backup.KeySecretAccessKey, "x"),
+			want:     "AWS_ACCESS_KEY_ID in Secret s has a line break",
+		},
 		{location: inAzure, data: nil, want: "Secret s has no key AZURE_STORAGE_SAS_TOKEN (it has no keys)"},
-		{location: inAzure, data: data(backup.KeySASToken, "hunter2=="), want: "AZURE_STORAGE_SAS_TOKEN in Secret s is not a SAS token"},
+		{
+			location: inAzure,
+			data:     data(backup.KeySASToken, "hunter2=="),
+			want:     "AZURE_STORAGE_SAS_TOKEN in Secret s is not a SAS token",
+		},
 	} {
 		_, err := CredentialsFromSecret(c.location, "Secret s", c.data)
-		if err == nil || !strings.HasPrefix(err.Error(), c.want) || strings.Contains(err.Error(), "hunter2") || RemedyOf(err) != "correct Secret s" {
+		if err == nil ||
+			!strings.HasPrefix(err.Error(), c.want) ||
+			strings.Contains(err.Error(), "hunter2") ||
+			RemedyOf(err) != "correct Secret s" {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
@@ -62,13 +92,16 @@ func TestCredentialsFromSecret_SaysWhatIsWrong(t *testing.T) {
 
 // An accepted value is fit for a request, and is accepted unchanged. A refusal does not depend on the value's text.
 func FuzzCredentialsFromSecret(f *testing.F) {
-	for _, seed := range []string{"key\n", `"'"`, "\ufeff?sig=a", "https://a/b?sig=a#b", "SharedAccessSignature=?sig=a;b", "\xff"} {
+	for _, seed := range []string{
+		"key\n", `"'"`, "\ufeff?sig=a", "https://a/b?sig=a#b", "SharedAccessSignature=?sig=a;b", "\xff",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, value string) {
 		for _, l := range []backup.Location{inS3, inAzure} {
 			read := func(v string) (string, error) {
-				c, err := CredentialsFromSecret(l, "Secret s", data(backup.KeyAccessKeyID, "id", backup.KeySecretAccessKey, v, backup.KeySASToken, v))
+				c, err := CredentialsFromSecret(l, "Secret s",
+					data(backup.KeyAccessKeyID, "id", backup.KeySecretAccessKey, v, backup.KeySASToken, v))
 				return c.SecretAccessKey + c.SASToken, err
 			}
 			got, err := read(value)
@@ -89,7 +122,8 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 			if again, _ := read(got); l == inS3 && again != got {
 				t.Fatalf("%q gives %q, and that %q", value, got, again)
 			}
-			if u, err := url.Parse("https://a/b?" + got); l == inAzure && (err != nil || u.RawQuery != got || u.Query().Get("sig") == "") {
+			if u, err := url.Parse("https://a/b?" + got); l == inAzure &&
+				(err != nil || u.RawQuery != got || u.Query().Get("sig") == "") {
 				t.Fatalf("%q gives %q, which is no query: %v", value, got, err)
 			}
 		}
@@ -97,7 +131,14 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 }
 
 func TestCleanPrefix(t *testing.T) {
-	for prefix, want := range map[string]string{"": "", "/": "", "prod": "prod/", "/prod/": "prod/", "a//b": "a/b/", "a..b": "a..b/"} {
+	for prefix, want := range map[string]string{
+		"":       "",
+		"/":      "",
+		"prod":   "prod/",
+		"/prod/": "prod/",
+		"a//b":   "a/b/",
+		"a..b":   "a..b/",
+	} {
 		if got, err := CleanPrefix(prefix); got != want || err != nil {
 			t.Errorf("%q gives %q, %v", prefix, got, err)
 		}

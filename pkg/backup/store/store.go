@@ -58,7 +58,8 @@ type Query struct {
 	Folders bool
 }
 
-// Progress receives the number of bytes transferred so far. It can be nil. Calls do not overlap, and the number never falls.
+// Progress receives the number of bytes transferred so far. It can be nil. Calls do not overlap, and the
+// number never falls.
 type Progress func(done int64)
 
 // Report calls p unless it is nil.
@@ -87,11 +88,14 @@ func CleanPrefix(prefix string) (string, error) {
 	return clean.String(), nil
 }
 
-// CheckKey refuses a key that can lead out of the prefix, or that stores treat differently. Keys can come from manifests,
-// which are input.
+// CheckKey refuses a key that can lead out of the prefix, or that stores treat differently. Keys can come from
+// manifests, which are input.
 func CheckKey(key string) error {
 	for name := range strings.SplitSeq(key, "/") {
-		if name == "" || name == "." || name == ".." || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == '\\' }) {
+		if name == "" ||
+			name == "." ||
+			name == ".." ||
+			strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == '\\' }) {
 			return &Error{Reason: ReasonInvalid, Message: fmt.Sprintf("%q is not a valid name for an object", key)}
 		}
 	}

@@ -11,15 +11,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// Starter starts a process that runs [Serve] on the two files. wait returns when the process has exited and says how, such
-// as "exited with code 2". kill ends that process and no other.
+// Starter starts a process that runs [Serve] on the two files. wait returns when the process has exited and says how,
+// such as "exited with code 2". kill ends that process and no other.
 type Starter func(stdin, stdout *os.File) (wait func() string, kill func(), err error)
 
 // Child runs transfers in one child process. It starts the process with the first transfer, and ends it when idle.
 type Child struct {
 	start Starter
-	// idle is how long the process stays without work, silence how long it can be silent with work, and grace how long a
-	// canceled transfer is waited for.
+	// idle is how long the process stays without work, silence how long it can be silent with work, and grace how long
+	// a canceled transfer is waited for.
 	idle, silence, grace time.Duration
 
 	mu      sync.Mutex
@@ -147,6 +147,12 @@ func (m childMover) Upload(ctx context.Context, file, key string, progress store
 }
 
 func (m childMover) Download(ctx context.Context, key, file string, want Content, progress store.Progress) error {
-	_, err := m.child.run(ctx, request{Action: actionDownload, Target: m.target, Key: key, File: file, Want: want}, progress)
+	_, err := m.child.run(ctx, request{
+		Action: actionDownload,
+		Target: m.target,
+		Key:    key,
+		File:   file,
+		Want:   want,
+	}, progress)
 	return err
 }

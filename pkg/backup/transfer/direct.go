@@ -14,9 +14,11 @@ import (
 )
 
 const (
-	// cacheWindow is how much of a streamed file stays in the page cache, which counts against the memory limit of the pod.
+	// cacheWindow is how much of a streamed file stays in the page cache, which counts against the memory
+	// limit of the pod.
 	cacheWindow = 64 << 20
-	// PartialSuffix ends the name of a file while it is downloaded, and JournalSuffix that of the record of a large file's transfer.
+	// PartialSuffix ends the name of a file while it is downloaded, and JournalSuffix that of the record
+	// of a large file's transfer.
 	// Both must be deleted with their file.
 	PartialSuffix, JournalSuffix = ".partial", ".journal"
 )
@@ -106,16 +108,25 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 	if err = cmp.Or(err, f.Close(), ctx.Err()); err == nil {
 		return os.Rename(f.Name(), file)
 	}
-	// The parts stay after a cancellation or an outage. A bad object makes them useless, and a full volume needs their space.
+	// The parts stay after a cancellation or an outage. A bad object makes them useless, and a full
+	// volume needs their space.
 	failure, ofStore := errors.AsType[*store.Error](err)
-	if len(j.parts) == 0 || (ctx.Err() == nil && (!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound)) {
+	if len(j.parts) == 0 ||
+		(ctx.Err() == nil &&
+			(!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound)) {
 		_, _ = os.Remove(j.path), os.Remove(f.Name()) // the next download replaces them
 	}
 	return err
 }
 
 // fetch fills the file of a journal, in ranges or else as one stream, and returns its SHA-256.
-func (d Direct) fetch(ctx context.Context, key string, size int64, j *journal, progress store.Progress) (string, error) {
+func (d Direct) fetch(
+	ctx context.Context,
+	key string,
+	size int64,
+	j *journal,
+	progress store.Progress,
+) (string, error) {
 	if r, ok := d.Store.(store.Resumer); ok && size > store.PartBytes {
 		if err := r.ResumeDownload(ctx, key, j.data, size, j, progress); err == nil {
 			return j.hash(ctx, size)
@@ -144,7 +155,8 @@ func damaged(format string, args ...any) error {
 	return &store.Error{
 		Reason:  store.ReasonDamaged,
 		Message: fmt.Sprintf(format, args...),
-		Remedy:  "recover the object from a version or a copy of the bucket, or restore to a time that does not need it",
+		Remedy: "recover the object from a version or a copy of the bucket, or restore to a time that " +
+			"does not need it",
 	}
 }
 

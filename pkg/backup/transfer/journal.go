@@ -28,8 +28,8 @@ type record struct {
 	Refusals int        `json:"refusals,omitempty"`
 }
 
-// journal is a [store.Journal] in a file that only grows. A line that is lost costs one part. It also hashes the data just behind
-// the transfer, while the pages are in the cache, and then drops them.
+// journal is a [store.Journal] in a file that only grows. A line that is lost costs one part. It also hashes the data
+// just behind the transfer, while the pages are in the cache, and then drops them.
 type journal struct {
 	path     string
 	data     *os.File
@@ -45,7 +45,13 @@ type journal struct {
 
 // readJournal returns an empty journal unless the one of a file is about the subject, and data has its parts.
 func readJournal(file, subject string, data *os.File, download bool) *journal {
-	j := &journal{path: file + JournalSuffix, data: data, download: download, sum: sha256.New(), parts: map[int64]store.Part{}}
+	j := &journal{
+		path:     file + JournalSuffix,
+		data:     data,
+		download: download,
+		sum:      sha256.New(),
+		parts:    map[int64]store.Part{},
+	}
 	j.last.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
 	f, err := os.Open(j.path)
 	if err != nil {
@@ -55,7 +61,9 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 	var end int64
 	for lines := bufio.NewScanner(f); lines.Scan(); {
 		var r record
-		if json.Unmarshal(lines.Bytes(), &r) != nil || r.Subject != j.last.Subject || (j.last.Session != "" && r.Session != j.last.Session) {
+		if json.Unmarshal(lines.Bytes(), &r) != nil ||
+			r.Subject != j.last.Subject ||
+			(j.last.Session != "" && r.Session != j.last.Session) {
 			continue
 		}
 		j.last = r
@@ -64,7 +72,9 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 			j.parts[r.Part.Offset] = r.Part
 		}
 	}
-	if info, err := data.Stat(); err != nil || info.Size() < end || (j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
+	if info, err := data.Stat(); err != nil ||
+		info.Size() < end ||
+		(j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
 		j.reset("")
 	}
 	return j
@@ -76,7 +86,8 @@ func (j *journal) reset(session string) {
 	clear(j.parts)
 }
 
-// write appends the last record. Only a download fails without it: an upload must work on a full volume, which it frees.
+// write appends the last record. Only a download fails without it: an upload must work on a full volume,
+// which it frees.
 func (j *journal) write(flags int) error {
 	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_APPEND|flags, 0o600)
 	if err == nil {

@@ -15,7 +15,11 @@ func TestUpload_ThatIsRefusedSucceedsOnlyIfTheStoreHasTheContent(t *testing.T) {
 	if err := os.WriteFile(file, []byte("same"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for stored, want := range map[string]store.Reason{"same": "", "else": store.ReasonLocked, "sam": store.ReasonLocked} {
+	for stored, want := range map[string]store.Reason{
+		"same": "",
+		"else": store.ReasonLocked,
+		"sam":  store.ReasonLocked,
+	} {
 		s := storetest.New()
 		s.Poke("key", []byte(stored))
 		s.SetFaults(storetest.Faults{RefuseOverwrites: true})

@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// Mover moves files to and from one store. It is safe for concurrent use, and the end of the context cancels a transfer.
+// Mover moves files to and from one store. It is safe for concurrent use, and the end of the context
+// cancels a transfer.
 // The same call resumes the transfer of a large file, also in another process.
 //
 // A failure of the store is a [*store.Error]. A missing file matches [io/fs.ErrNotExist], and a full volume

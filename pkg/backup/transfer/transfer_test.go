@@ -121,7 +121,10 @@ func TestMover_NamesABadObjectAndLeavesNoFile(t *testing.T) {
 		content, err := mover.Upload(t.Context(), fileOf(t, []byte("ledger")), "a", nil)
 		must(t, err)
 		for stored, want := range map[string]string{
-			"": "a is missing", "led": "a is cut short: it has 3 of 6 bytes", "Ledger": "a is damaged: its SHA-256", "ledgers": "a is damaged: it has more",
+			"":        "a is missing",
+			"led":     "a is cut short: it has 3 of 6 bytes",
+			"Ledger":  "a is damaged: its SHA-256",
+			"ledgers": "a is damaged: it has more",
 		} {
 			if m.Poke("a", []byte(stored)); stored == "" {
 				m.Remove("a")
@@ -129,8 +132,11 @@ func TestMover_NamesABadObjectAndLeavesNoFile(t *testing.T) {
 			dir := t.TempDir()
 			err := mover.Download(t.Context(), "a", filepath.Join(dir, "a"), content, nil)
 			left, _ := os.ReadDir(dir)
-			if err == nil || !strings.HasPrefix(err.Error(), want) || len(left) > 0 ||
-				errors.Is(err, store.ErrNotFound) != (stored == "") || (store.ReasonOf(err) == store.ReasonDamaged) == (stored == "") {
+			if err == nil ||
+				!strings.HasPrefix(err.Error(), want) ||
+				len(left) > 0 ||
+				errors.Is(err, store.ErrNotFound) != (stored == "") ||
+				(store.ReasonOf(err) == store.ReasonDamaged) == (stored == "") {
 				t.Errorf("%q: %v; left %v", stored, err, left)
 			}
 		}
@@ -156,7 +162,8 @@ func TestMover_RefusesAnUploadThatIsNotTheFile(t *testing.T) {
 			t.Errorf("the store lost bytes: %v", err)
 		}
 		before(storetest.OpUpload, func() { _ = os.WriteFile(file, []byte("a longer ledger"), 0o600) })
-		if _, err := mover.Upload(t.Context(), file, "a", nil); err == nil || !strings.Contains(err.Error(), "changed during") {
+		if _, err := mover.Upload(t.Context(), file, "a", nil); err == nil ||
+			!strings.Contains(err.Error(), "changed during") {
 			t.Errorf("the file grew: %v", err)
 		}
 	})
@@ -211,9 +218,24 @@ func TestChild_EndsATransfer(t *testing.T) {
 		want      string
 		processes int32
 	}{
-		{name: "Canceled", end: func(_ *Child, _ *fakeProcesses, cancel context.CancelFunc) { cancel() }, want: "context canceled", processes: 1},
-		{name: "Killed", end: func(_ *Child, f *fakeProcesses, _ context.CancelFunc) { (*f.kill.Load())() }, want: "the transfer process exited with code 137", processes: 2},
-		{name: "ParentGone", end: func(c *Child, _ *fakeProcesses, _ context.CancelFunc) { c.Close() }, want: "context canceled", processes: 0},
+		{
+			name:      "Canceled",
+			end:       func(_ *Child, _ *fakeProcesses, cancel context.CancelFunc) { cancel() },
+			want:      "context canceled",
+			processes: 1,
+		},
+		{
+			name:      "Killed",
+			end:       func(_ *Child, f *fakeProcesses, _ context.CancelFunc) { (*f.kill.Load())() },
+			want:      "the transfer process exited with code 137",
+			processes: 2,
+		},
+		{
+			name:      "ParentGone",
+			end:       func(c *Child, _ *fakeProcesses, _ context.CancelFunc) { c.Close() },
+			want:      "context canceled",
+			processes: 0,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := hanging{Memory: storetest.New(), began: make(chan struct{}), ended: make(chan struct{})}
@@ -242,7 +264,8 @@ func TestChild_ReplacesASilentProcess(t *testing.T) {
 	f.deaf.Store(true)
 	c.silence = 10 * time.Millisecond
 	file := fileOf(t, nil)
-	if _, err := anyStore(c).Upload(t.Context(), file, "a", nil); err == nil || !strings.Contains(err.Error(), "stopped responding") {
+	if _, err := anyStore(c).Upload(t.Context(), file, "a", nil); err == nil ||
+		!strings.Contains(err.Error(), "stopped responding") {
 		t.Errorf("got %v", err)
 	}
 	<-f.exited

@@ -65,12 +65,17 @@ func filesAt(path string) (found []string, _ error) {
 	case info.Mode().IsRegular():
 		return []string{filepath.Clean(path)}, nil
 	case !info.IsDir():
-		return nil, fmt.Errorf("%s is a pipe or a device, and an upload must be able to read it again; save it as a file", path)
+		return nil, fmt.Errorf(
+			"%s is a pipe or a device, and an upload must be able to read it again; save it as a file", path,
+		)
 	}
 	entries, err := os.ReadDir(path)
 	for _, e := range entries {
 		name := strings.ToLower(e.Name())
-		if strings.HasPrefix(name, ".") || slices.Contains([]string{"thumbs.db", "desktop.ini", "lost+found", "$recycle.bin", "system volume information"}, name) {
+		if strings.HasPrefix(name, ".") ||
+			slices.Contains([]string{
+				"thumbs.db", "desktop.ini", "lost+found", "$recycle.bin", "system volume information",
+			}, name) {
 			continue
 		}
 		entry := filepath.Join(path, e.Name())
@@ -109,12 +114,19 @@ func (c *Choice) add(path string) error {
 	case filekind.CutShort(head, tail, size):
 		c.Damaged = append(c.Damaged, fmt.Sprintf("%s is cut short after %d bytes; copy it again", path, size))
 	default:
-		c.Files = append(c.Files, Local{File: File{Name: filepath.Base(path), Bytes: size}, Path: path, Kind: kind, info: info, head: sha256.Sum256(head)})
+		c.Files = append(c.Files, Local{
+			File: File{Name: filepath.Base(path), Bytes: size},
+			Path: path,
+			Kind: kind,
+			info: info,
+			head: sha256.Sum256(head),
+		})
 	}
 	return nil
 }
 
-// ID names the upload of files for a purpose. It does not depend on where the files are, so a copy of them continues the upload.
+// ID names the upload of files for a purpose. It does not depend on where the files are, so a copy of
+// them continues the upload.
 func ID(files []Local, purpose string) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%q", purpose)
@@ -136,7 +148,8 @@ var ErrChanged = errors.New("it has changed since the command started")
 // read fills b from an offset, and fails if the file has changed by then.
 func (l *Local) read(f *os.File, b []byte, offset int64) error {
 	_, err := f.ReadAt(b, offset)
-	if now, failure := f.Stat(); errors.Is(err, io.EOF) || (failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {
+	if now, failure := f.Stat(); errors.Is(err, io.EOF) ||
+		(failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {
 		err = ErrChanged
 	}
 	if err != nil {

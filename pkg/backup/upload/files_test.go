@@ -14,10 +14,17 @@ func TestChoose_TakesAFolderAsPeopleHaveIt(t *testing.T) {
 	short := append([]byte("TAPE"), make([]byte, 999)...)
 	short[50], short[51] = 'T'^'P', 'A'^'E'
 	for name, content := range map[string]string{
-		"FULL/Größe [2] (copy).BAK": "TAPE\x001", "LOG/no extension": "MSSQLBAK\x00", "other.sqb": "\x00\x01", "half.bak": string(short),
-		"readme.txt": "hello", "FULL/._Größe.BAK": "\x00\x05\x16\x07", ".DS_Store": "\x00", "Thumbs.db": "\xd0\xcf\x11",
+		"FULL/Größe [2] (copy).BAK": "TAPE\x001",
+		"LOG/no extension":          "MSSQLBAK\x00",
+		"other.sqb":                 "\x00\x01",
+		"half.bak":                  string(short),
+		"readme.txt":                "hello",
+		"FULL/._Größe.BAK":          "\x00\x05\x16\x07",
+		".DS_Store":                 "\x00",
+		"Thumbs.db":                 "\xd0\xcf\x11",
 	} {
-		if os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700) != nil || os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600) != nil {
+		if os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700) != nil ||
+			os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600) != nil {
 			t.Fatal("cannot write " + name)
 		}
 	}
@@ -30,7 +37,10 @@ func TestChoose_TakesAFolderAsPeopleHaveIt(t *testing.T) {
 	if want := []string{"Größe [2] (copy).BAK", "no extension", "other.sqb"}; err != nil || !slices.Equal(names, want) {
 		t.Fatalf("chose %q, %v", names, err)
 	}
-	if len(c.LeftOut) != 1 || !strings.Contains(c.LeftOut[0], "readme.txt is a text file") || len(c.Damaged) != 1 || !strings.Contains(c.Damaged[0], "half.bak is cut short") {
+	if len(c.LeftOut) != 1 ||
+		!strings.Contains(c.LeftOut[0], "readme.txt is a text file") ||
+		len(c.Damaged) != 1 ||
+		!strings.Contains(c.Damaged[0], "half.bak is cut short") {
 		t.Errorf("left out %q, damaged %q", c.LeftOut, c.Damaged)
 	}
 	if id := ID(c.Files, "a"); !ValidID(id) || id == ID(c.Files, "b") || id == ID(c.Files[1:], "a") {

@@ -14,5 +14,6 @@ type File struct {
 
 var idPattern = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// ValidID reports whether text has the form of an upload's ID. An ID is derived from the files, so only their holder knows it.
+// ValidID reports whether text has the form of an upload's ID. An ID is derived from the files, so only
+// their holder knows it.
 func ValidID(text string) bool { return idPattern.MatchString(text) }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// PathPlan is on the probe port of an instance manager. It answers a [PlanQuery] with a backup.RestorePlan. A plan without a database
-// and without obstacles means that SQL Server needs the whole files to read their headers.
+// PathPlan is on the probe port of an instance manager. It answers a [PlanQuery] with a backup.RestorePlan. A plan
+// without a database and without obstacles means that SQL Server needs the whole files to read their headers.
 const PathPlan = "/import-plan"
 
 // PlanTimeout bounds a plan. SQL Server reads the headers of thousands of files in that time.

@@ -46,12 +46,16 @@ type Mark struct {
 
 // Extend returns the mark after more bytes.
 func (m Mark) Extend(more []byte) Mark {
-	return Mark{Received: m.Received + int64(len(more)), CRC: crc32.Update(m.CRC, crc32.MakeTable(crc32.Castagnoli), more)}
+	return Mark{
+		Received: m.Received + int64(len(more)),
+		CRC:      crc32.Update(m.CRC, crc32.MakeTable(crc32.Castagnoli), more),
+	}
 }
 
 // Reply is a message of the receiver. One without members says that it is alive.
 type Reply struct {
-	// Held has what is durable of each file, by the file's number. After the first reply it has only those that have changed.
+	// Held has what is durable of each file, by the file's number. After the first reply it has only
+	// those that have changed.
 	Held    map[int]Mark `json:"held,omitempty"`
 	Done    bool         `json:"done,omitempty"`
 	Refusal *Refusal     `json:"refusal,omitempty"`
@@ -61,13 +65,14 @@ type Reply struct {
 type Reason string
 
 const (
-	// ReasonBusy means that another session writes the upload, and ReasonDamaged that a piece has a wrong checksum. Both can pass.
+	// ReasonBusy means that another session writes the upload, and ReasonDamaged that a piece has a wrong
+	// checksum. Both can pass.
 	ReasonBusy    Reason = "Busy"
 	ReasonDamaged Reason = "Damaged"
 	// ReasonTaken means that the import has other files.
 	ReasonTaken Reason = "Taken"
-	// ReasonNoRoom means that the files do not fit. The upload was deleted, unless an earlier session has given it an owner
-	// and this one has written nothing.
+	// ReasonNoRoom means that the files do not fit. The upload was deleted, unless an earlier session has given it an
+	// owner and this one has written nothing.
 	ReasonNoRoom Reason = "NoRoom"
 	// ReasonFailed is any other failure.
 	ReasonFailed Reason = "Failed"
@@ -113,5 +118,9 @@ func (h PieceHeader) Put(b []byte) {
 
 // HeaderIn is the reverse of [PieceHeader.Put].
 func HeaderIn(b []byte) PieceHeader {
-	return PieceHeader{File: binary.BigEndian.Uint32(b), Bytes: binary.BigEndian.Uint32(b[4:]), CRC: binary.BigEndian.Uint32(b[8:])}
+	return PieceHeader{
+		File:  binary.BigEndian.Uint32(b),
+		Bytes: binary.BigEndian.Uint32(b[4:]),
+		CRC:   binary.BigEndian.Uint32(b[8:]),
+	}
 }

@@ -14,8 +14,8 @@ import (
 type Sender struct {
 	ID    string
 	Files []Local
-	// Sent counts the bytes of files in all sessions. Reached is how much of the files the pod has or is about to get, and Found how
-	// much it had when the session began. Comparing is true while that is compared with the files.
+	// Sent counts the bytes of files in all sessions. Reached is how much of the files the pod has or is about to get,
+	// and Found how much it had when the session began. Comparing is true while that is compared with the files.
 	Sent, Reached, Found atomic.Int64
 	Comparing            atomic.Bool
 	// Restarted is set once a file is sent again because the pod had other content.
@@ -79,7 +79,8 @@ func (s *Sender) run(ctx context.Context, exec Exec, owner string, until int64) 
 	return err
 }
 
-// compare returns where each file continues: at the receiver's mark if the file begins with those bytes, and otherwise at its start.
+// compare returns where each file continues: at the receiver's mark if the file begins with those bytes,
+// and otherwise at its start.
 func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
@@ -118,7 +119,13 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 	}
 	for i := range s.Files {
 		_, err := s.pieces(i, from[i], min(until, s.Files[i].Bytes), func(after Mark, n int) error {
-			PieceHeader{File: uint32(i), Bytes: uint32(n), CRC: after.CRC}.Put(s.buffer) //nolint:gosec // at most MostFiles and PieceBytes
+			PieceHeader{
+				File:  uint32(i),
+				Bytes: uint32(n),
+				CRC:   after.CRC,
+			}.Put(
+				s.buffer,
+			) //nolint:gosec // at most MostFiles and PieceBytes
 			written, err := w.Write(s.buffer[:HeaderBytes+n])
 			s.Sent.Add(int64(max(written-HeaderBytes, 0)))
 			s.Reached.Add(int64(max(written-HeaderBytes, 0)))
@@ -132,7 +139,8 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 	return err
 }
 
-// pieces reads a file from a mark up to an offset. When each is called, the buffer has a piece of n bytes after room for its header.
+// pieces reads a file from a mark up to an offset. When each is called, the buffer has a piece of n bytes
+// after room for its header.
 func (s *Sender) pieces(i int, m Mark, until int64, each func(after Mark, n int) error) (Mark, error) {
 	if m.Received >= until {
 		return m, nil

@@ -35,7 +35,13 @@ func open(ctx context.Context, exec Exec) *session {
 	ctx, stop := context.WithCancelCause(ctx)
 	stdin, requests := io.Pipe()
 	replies, stdout := io.Pipe()
-	s := &session{Writer: requests, first: make(chan Reply, 1), ended: make(chan struct{}), held: map[int]Mark{}, stop: stop}
+	s := &session{
+		Writer: requests,
+		first:  make(chan Reply, 1),
+		ended:  make(chan struct{}),
+		held:   map[int]Mark{},
+		stop:   stop,
+	}
 	context.AfterFunc(ctx, func() { stdout.CloseWithError(context.Cause(ctx)) })
 	go func() { stdout.CloseWithError(exec(ctx, stdin, stdout)) }()
 	go func() {
@@ -72,7 +78,8 @@ func (s *session) listen(replies io.Reader) error {
 	}
 }
 
-// wait returns the result of the session. failure is that of its writing side; unless it is about a file, the replies explain it.
+// wait returns the result of the session. failure is that of its writing side; unless it is about a file,
+// the replies explain it.
 func (s *session) wait(failure error) error {
 	if _, local := errors.AsType[*FileError](failure); local {
 		s.stop(failure)

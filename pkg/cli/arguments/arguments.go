@@ -29,6 +29,7 @@ func Between(least, most int, what string) cobra.PositionalArgs {
 		if len(args) >= least && len(args) <= most {
 			return nil
 		}
-		return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "expected %s (%s), got %d", expected, what, len(args))
+		return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "expected %s (%s), got %d",
+			expected, what, len(args))
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Once makes flags refuse a second value. It is for a flag that names input of which a verb can use only one, such as a file:
+// Once makes flags refuse a second value. It is for a flag that names input of which a verb can use only
+// one, such as a file:
 // if the last value won, the first would be dropped without a word.
 func Once(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {

@@ -20,8 +20,8 @@ const AccessHelp = `The keys of the store are read from the environment: AWS_ACC
 AWS_SESSION_TOKEN; for Azure AZURE_STORAGE_SAS_TOKEN. AWS_ENDPOINT_URL, AWS_REGION and AWS_CA_BUNDLE apply
 unless a flag replaces them.`
 
-// Access opens a store from the user's machine, without a cluster. Keys come from the environment only, so that they show
-// neither in the list of processes nor in the shell's history.
+// Access opens a store from the user's machine, without a cluster. Keys come from the environment only, so that they
+// show neither in the list of processes nor in the shell's history.
 type Access struct {
 	StoreFlags
 	caFile string
@@ -30,7 +30,8 @@ type Access struct {
 // AddTo registers the flags of [StoreFlags] without a prefix, and --ca-file.
 func (a *Access) AddTo(cmd *cobra.Command) {
 	a.StoreFlags.AddTo(cmd, "")
-	cmd.Flags().StringVar(&a.caFile, "ca-file", "", "File with the CA certificate of the store, if no public CA has signed its certificate")
+	cmd.Flags().StringVar(&a.caFile, "ca-file", "",
+		"File with the CA certificate of the store, if no public CA has signed its certificate")
 	arguments.Once(cmd.Flags(), "ca-file")
 }
 
@@ -52,8 +53,8 @@ func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 	return s, checkS3(s.S3)
 }
 
-// Open opens a store with the keys in the environment. It sends no request, and never uses a cloud identity. Pass the store's
-// errors through [Explain].
+// Open opens a store with the keys in the environment. It sends no request, and never uses a cloud identity. Pass the
+// store's errors through [Explain].
 func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken}
 	hint := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
@@ -89,7 +90,8 @@ func readCA(file string) (string, error) {
 	}
 	pem, err := os.ReadFile(file)
 	if err != nil {
-		return "", exit.With(exit.Usage, "check --ca-file and AWS_CA_BUNDLE", fmt.Errorf("cannot read the CA certificate: %w", err))
+		return "", exit.With(exit.Usage, "check --ca-file and AWS_CA_BUNDLE",
+			fmt.Errorf("cannot read the CA certificate: %w", err))
 	}
 	ca, err := store.ReadCA("the file "+file, string(pem))
 	return ca, Explain(err)

@@ -5,7 +5,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// CancelRestoreCommand returns the command that stops an object's restore. It keeps an object that had a database before.
+// CancelRestoreCommand returns the command that stops an object's restore. It keeps an object that had a
+// database before.
 func CancelRestoreCommand(self cmdline.Program, d *v1alpha1.SQLServerDatabase) string {
 	if !d.Status.Found {
 		return self.Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace)

@@ -31,7 +31,9 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 		for i, name := range f.encrypted {
 			f.encrypted[i] = strings.TrimSpace(name)
 		}
-		e.Databases = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" })
+		e.Databases = slices.DeleteFunc(
+			slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" },
+		)
 	}
 	s.Encryption = e
 	if !s.Encrypts() || (len(e.Databases) == 0 && e.CertificateSecretRef == nil) {
@@ -39,23 +41,33 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 	}
 	switch {
 	case (f.encrypt || s.Encrypts()) && ag.EditionOf(string(s.Edition), "").Small:
-		return usage("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard", "the edition %s cannot encrypt databases or backups", s.Edition)
+		return usage("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
+			"the edition %s cannot encrypt databases or backups", s.Edition)
 	case f.encrypt && !s.Backup.Managed():
-		return usage("name a store with --backup-store", "--encrypt-backups needs a backup store: the operator encrypts only its own backups")
+		return usage("name a store with --backup-store",
+			"--encrypt-backups needs a backup store: the operator encrypts only its own backups")
 	case s.Encrypts() && !s.Backup.Managed() && s.EncryptionSecret() == "":
-		return usage("name a store with --backup-store, or declare no TDE with --encrypt-databases=", "TDE needs a backup store: its certificate must have a copy outside the cluster")
+		return usage("name a store with --backup-store, or declare no TDE with --encrypt-databases=",
+			"TDE needs a backup store: its certificate must have a copy outside the cluster")
 	}
 	return nil
 }
 
 // CannotEncrypt is the error for a cluster whose operator or CRDs do not know encryption.
 func CannotEncrypt(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"), "the operator in this cluster is older and encrypts nothing")
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"),
+		"the operator in this cluster is older and encrypts nothing")
 }
 
-// KeyWait says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of the recovery key
-// cannot be read. c can be nil. newArchive is true if the store has no backups of the server yet.
-func KeyWait(ctx context.Context, c client.Reader, key client.ObjectKey, s *v1alpha1.ServerSpec, newArchive bool) (text string, known bool) {
+// KeyWait says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of the
+// recovery key cannot be read. c can be nil. newArchive is true if the store has no backups of the server yet.
+func KeyWait(
+	ctx context.Context,
+	c client.Reader,
+	key client.ObjectKey,
+	s *v1alpha1.ServerSpec,
+	newArchive bool,
+) (text string, known bool) {
 	if !s.Encrypts() || !cluster.HasRecoveryKey(s.Backup) {
 		return "", true
 	}
@@ -74,15 +86,22 @@ func KeyWait(ctx context.Context, c client.Reader, key client.ObjectKey, s *v1al
 
 // SaveKey returns the two commands that end that wait, a line for each.
 func SaveKey(self cmdline.Program, name string) string {
-	return "\n    " + self.Command("backup key", name) + " > " + name + "-recovery.key\n    " + self.Command("backup key", name, "--saved")
+	return "\n    " + self.Command("backup key", name) + " > " + name + "-recovery.key\n    " +
+		self.Command("backup key", name, "--saved")
 }
 
 // rejudged is the time in which the operator reacts to an annotation, which raises no generation.
 const rejudged = 30 * time.Second
 
-// FollowEncryption waits until the condition Encrypted is true with another certificate than old, which can be "". before is its
-// message from before a rotation: that block may be the one which the rotation solves.
-func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *change.Result, old, before string) error {
+// FollowEncryption waits until the condition Encrypted is true with another certificate than old, which can be "".
+// before is its message from before a rotation: that block may be the one which the rotation solves.
+func FollowEncryption(
+	ctx context.Context,
+	c *change.Call,
+	t *change.Trail,
+	r *change.Result,
+	old, before string,
+) error {
 	began := c.Factory.Clock().Now()
 	r.Result = change.ResultRunning
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
@@ -100,7 +119,9 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 		switch {
 		case now.Type == "" && s.Status().ObservedGeneration >= s.Meta().Generation:
 			return true, CannotEncrypt(c.Factory.Program())
-		case (kept && now.Status == metav1.ConditionTrue) || now.Type == "" || now.ObservedGeneration < s.Meta().Generation:
+		case (kept && now.Status == metav1.ConditionTrue) ||
+			now.Type == "" ||
+			now.ObservedGeneration < s.Meta().Generation:
 			t.Step("waiting for the operator to check the encryption")
 		case now.Status == metav1.ConditionTrue:
 			r.Result = change.ResultDone
@@ -114,7 +135,9 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 		case rotating && status.CertificateUse != "":
 			t.Step("%s", now.Message)
 		case now.Status == metav1.ConditionFalse && now.Reason != v1alpha1.ReasonEncrypting && !earlier:
-			return true, exit.Errorf(exit.Refused, "the operator continues once that is solved; to watch: "+c.Command("status", c.Name, "-w"), "encryption is blocked: %s", now.Message)
+			return true, exit.Errorf(exit.Refused,
+				"the operator continues once that is solved; to watch: "+c.Command("status", c.Name, "-w"),
+				"encryption is blocked: %s", now.Message)
 		default:
 			t.Step("%s", now.Message)
 		}

@@ -11,15 +11,19 @@ import (
 
 // asFlags rewrites a remedy that is written for spec.backup, for a user who has named the store with flags.
 var asFlags = strings.NewReplacer(
-	"put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef", "name the certificate of that CA with --ca-file",
-	"put the certificate of that CA in a ConfigMap and name it in store.azure.caConfigMapRef", "name the certificate of that CA with --ca-file",
-	"store.s3.bucket", "--store", "store.azure.containerURL", "--store", "store.s3.endpoint", "--endpoint", "store.s3.region", "--region",
+	"put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
+	"name the certificate of that CA with --ca-file",
+	"put the certificate of that CA in a ConfigMap and name it in store.azure.caConfigMapRef",
+	"name the certificate of that CA with --ca-file",
+	"store.s3.bucket", "--store", "store.azure.containerURL", "--store", "store.s3.endpoint", "--endpoint",
+	"store.s3.region", "--region",
 	"store.s3.addressingStyle", "--addressing-style", "the node", "this machine",
 )
 
 // Unsupported is the error for a cluster whose CRDs do not have spec.backup.
 func Unsupported(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"), "the operator in this cluster is older and takes no backups")
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"),
+		"the operator in this cluster is older and takes no backups")
 }
 
 // Explain gives the failure of a store its exit code, and its remedy as the hint. Any other error, and one that has

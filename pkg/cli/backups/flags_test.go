@@ -46,7 +46,9 @@ func TestParseURL(t *testing.T) {
 		"s3://id:hush@sql":                   "must not contain",
 		"https://acct.blob.core.windows.net/sql?sig=hush": "must not contain",
 	} {
-		if _, err := backups.ParseURL(url); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
+		if _, err := backups.ParseURL(url); exit.Of(err) != exit.Usage ||
+			!strings.Contains(err.Error(), want) ||
+			strings.Contains(err.Error(), "hush") {
 			t.Errorf("%s: got %v, want %q", url, err, want)
 		}
 	}
@@ -74,27 +76,92 @@ func TestPolicyFlags(t *testing.T) {
 		managed = `{` + own + `,"retentionDays":7}`
 	)
 	for name, c := range map[string]struct{ was, flags, want, refusal string }{
-		"no flags":             {was: "null", flags: "", want: "null", refusal: ""},
-		"no default is stored": {was: "null", flags: "store=s3://sql secret=keys endpoint=https://s3.example.com", want: `{` + own + `}`, refusal: ""},
-		"all of them": {was: "null", flags: "store=s3://sql/p region=eu addressing-style=Path ca-configmap=ca/root.pem full-schedule=Never differential-schedule=Never " +
-			"log-interval=1m retention-days=9 exclude=b,c exclude=a exclude=a",
+		"no flags": {was: "null", flags: "", want: "null", refusal: ""},
+		"no default is stored": {
+			was:     "null",
+			flags:   "store=s3://sql secret=keys endpoint=https://s3.example.com",
+			want:    `{` + own + `}`,
+			refusal: "",
+		},
+		"all of them": {
+			was: "null",
+			flags: "store=s3://sql/p region=eu addressing-style=Path ca-configmap=ca/root.pem full-schedule=Never " +
+				"differential-schedule=Never " +
+				"log-interval=1m retention-days=9 exclude=b,c exclude=a exclude=a",
 			want: `{"store":{"s3":{"bucket":"sql","region":"eu","prefix":"p","addressingStyle":"Path","caConfigMapRef":{"name":"ca","key":"root.pem"}}},` +
-				`"fullSchedule":"Never","differentialSchedule":"Never","logIntervalSeconds":60,"retentionDays":9,"excludedDatabases":["a","b,c"]}`, refusal: ""},
-		"one setting changes":         {was: managed, flags: "log-interval=30s", want: `{` + own + `,"logIntervalSeconds":30,"retentionDays":7}`, refusal: ""},
-		"an empty value removes":      {was: managed, flags: "secret=", want: `{"store":{"s3":{"bucket":"sql","endpoint":"https://s3.example.com"}},"retentionDays":7}`, refusal: ""},
-		"another mode has no store":   {was: managed, flags: "mode=External", want: `{"mode":"External"}`, refusal: ""},
-		"a store makes it managed":    {was: `{"mode":"External"}`, flags: "store=s3://sql", want: `{"store":{"s3":{"bucket":"sql"}}}`, refusal: ""},
-		"keys stay with their host":   {was: managed, flags: "store=https://a.blob.core.windows.net/sql", want: "", refusal: "are for s3.example.com"},
-		"a setting without a store":   {was: "null", flags: "retention-days=3", want: "", refusal: "--backup-store is required"},
-		"a store in another mode":     {was: "null", flags: "mode=DiscardLog store=s3://sql", want: "", refusal: "--backup-store has no effect"},
-		"a region in Azure":           {was: "null", flags: "store=https://a.blob.core.windows.net/sql region=eu", want: "", refusal: "are for S3"},
-		"an endpoint without scheme":  {was: managed, flags: "endpoint=s3.example.com", want: "", refusal: "must be a URL"},
-		"the operator's own Secret":   {was: managed, flags: "secret=demo-backup", want: "", refusal: "writes Secret demo-backup itself"},
-		"a schedule that is not cron": {was: managed, flags: "full-schedule=daily", want: "", refusal: "invalid --backup-full-schedule"},
-		"too short an interval":       {was: managed, flags: "log-interval=5s", want: "", refusal: "from 30s to 1h"},
-		"no retention":                {was: managed, flags: "retention-days=0", want: "", refusal: "from 1 to 3650"},
-		"a private key":               {was: managed, flags: "recovery-public-key=AGE-SECRET-KEY-1HUSH", want: "", refusal: "must be a public key"},
-		"an unknown mode":             {was: managed, flags: "mode=Off", want: "", refusal: "unknown backup mode"},
+				`"fullSchedule":"Never","differentialSchedule":"Never","logIntervalSeconds":60,"retentionDays":9,"excludedDatabases":["a","b,c"]}`,
+			refusal: "",
+		},
+		"one setting changes": {
+			was:     managed,
+			flags:   "log-interval=30s",
+			want:    `{` + own + `,"logIntervalSeconds":30,"retentionDays":7}`,
+			refusal: "",
+		},
+		"an empty value removes": {
+			was:     managed,
+			flags:   "secret=",
+			want:    `{"store":{"s3":{"bucket":"sql","endpoint":"https://s3.example.com"}},"retentionDays":7}`,
+			refusal: "",
+		},
+		"another mode has no store": {was: managed, flags: "mode=External", want: `{"mode":"External"}`, refusal: ""},
+		"a store makes it managed": {
+			was:     `{"mode":"External"}`,
+			flags:   "store=s3://sql",
+			want:    `{"store":{"s3":{"bucket":"sql"}}}`,
+			refusal: "",
+		},
+		"keys stay with their host": {
+			was:     managed,
+			flags:   "store=https://a.blob.core.windows.net/sql",
+			want:    "",
+			refusal: "are for s3.example.com",
+		},
+		"a setting without a store": {
+			was:     "null",
+			flags:   "retention-days=3",
+			want:    "",
+			refusal: "--backup-store is required",
+		},
+		"a store in another mode": {
+			was:     "null",
+			flags:   "mode=DiscardLog store=s3://sql",
+			want:    "",
+			refusal: "--backup-store has no effect",
+		},
+		"a region in Azure": {
+			was:     "null",
+			flags:   "store=https://a.blob.core.windows.net/sql region=eu",
+			want:    "",
+			refusal: "are for S3",
+		},
+		"an endpoint without scheme": {
+			was:     managed,
+			flags:   "endpoint=s3.example.com",
+			want:    "",
+			refusal: "must be a URL",
+		},
+		"the operator's own Secret": {
+			was:     managed,
+			flags:   "secret=demo-backup",
+			want:    "",
+			refusal: "writes Secret demo-backup itself",
+		},
+		"a schedule that is not cron": {
+			was:     managed,
+			flags:   "full-schedule=daily",
+			want:    "",
+			refusal: "invalid --backup-full-schedule",
+		},
+		"too short an interval": {was: managed, flags: "log-interval=5s", want: "", refusal: "from 30s to 1h"},
+		"no retention":          {was: managed, flags: "retention-days=0", want: "", refusal: "from 1 to 3650"},
+		"a private key": {
+			was:     managed,
+			flags:   "recovery-public-key=AGE-SECRET-KEY-1HUSH",
+			want:    "",
+			refusal: "must be a public key",
+		},
+		"an unknown mode": {was: managed, flags: "mode=Off", want: "", refusal: "unknown backup mode"},
 	} {
 		var flags backups.PolicyFlags
 		cmd := &cobra.Command{}
@@ -113,7 +180,10 @@ func TestPolicyFlags(t *testing.T) {
 			t.Errorf("%s: the given policy was changed to %s", name, asJSON(t, was))
 		case c.refusal == "" && (err != nil || asJSON(t, got) != c.want):
 			t.Errorf("%s: got %s, %v", name, asJSON(t, got), err)
-		case c.refusal != "" && (exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), c.refusal) || strings.Contains(err.Error(), "HUSH")):
+		case c.refusal != "" &&
+			(exit.Of(err) != exit.Usage ||
+				!strings.Contains(err.Error(), c.refusal) ||
+				strings.Contains(err.Error(), "HUSH")):
 			t.Errorf("%s: got %v, want %q", name, err, c.refusal)
 		}
 	}

@@ -36,26 +36,49 @@ type PolicyFlags struct {
 func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 	f.store.AddTo(cmd, policyPrefix)
 	fl := cmd.Flags()
-	fl.StringVar(&f.mode, "backup-mode", "", "Who takes backups. Managed: the operator, as with a store; External: other software; DiscardLog: none are taken")
-	fl.StringVar(&f.secret, "backup-secret", "", "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or with AZURE_STORAGE_SAS_TOKEN; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "backup-ca-configmap", "", "ConfigMap with the CA certificate of the store, as NAME or NAME/KEY; the default key is "+v1alpha1.DefaultCAKey)
-	fl.StringVar(&f.full, "backup-full-schedule", v1alpha1.DefaultFullSchedule, "When to take full backups: five cron fields in the servers' time zone, or Never")
-	fl.StringVar(&f.differential, "backup-differential-schedule", v1alpha1.DefaultDifferentialSchedule, "When to take differential backups: five cron fields, or Never")
-	fl.DurationVar(&f.interval, "backup-log-interval", v1alpha1.DefaultLogIntervalSeconds*time.Second, "Time between two log backups, 30s to 1h; about this much can be lost with the whole cluster")
-	fl.Int32Var(&f.retention, "backup-retention-days", v1alpha1.DefaultRetentionDays, "Days back to which every moment can be restored; older backups are deleted")
-	fl.StringArrayVar(&f.excluded, "backup-exclude", nil, "Database that is not backed up; can be repeated, and replaces the whole list")
-	fl.StringVar(&f.publicKey, "backup-recovery-public-key", "", "Public half of your own recovery key (age1…); by default the operator creates a key")
-	fl.BoolVar(&f.encrypt, "encrypt-backups", false, "Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
-	fl.StringSliceVar(&f.encrypted, "encrypt-databases", nil, "Databases that get TDE once the recovery key is saved, as NAME,… or '*'; replaces the whole list")
-	offer(cmd, "backup-mode", string(v1alpha1.BackupManaged), string(v1alpha1.BackupExternal), string(v1alpha1.BackupDiscardLog))
+	fl.StringVar(&f.mode, "backup-mode", "",
+		"Who takes backups. Managed: the operator, as with a store; External: other software; DiscardLog: "+
+			"none are taken")
+	fl.StringVar(&f.secret, "backup-secret", "",
+		"Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or with AZURE_STORAGE_SAS_TOKEN; without one, "+
+			"the pods' cloud identity is used")
+	fl.StringVar(&f.ca, "backup-ca-configmap", "",
+		"ConfigMap with the CA certificate of the store, as NAME or NAME/KEY; the default key is "+
+			v1alpha1.DefaultCAKey)
+	fl.StringVar(&f.full, "backup-full-schedule", v1alpha1.DefaultFullSchedule,
+		"When to take full backups: five cron fields in the servers' time zone, or Never")
+	fl.StringVar(&f.differential, "backup-differential-schedule", v1alpha1.DefaultDifferentialSchedule,
+		"When to take differential backups: five cron fields, or Never")
+	fl.DurationVar(&f.interval, "backup-log-interval", v1alpha1.DefaultLogIntervalSeconds*time.Second,
+		"Time between two log backups, 30s to 1h; about this much can be lost with the whole cluster")
+	fl.Int32Var(&f.retention, "backup-retention-days", v1alpha1.DefaultRetentionDays,
+		"Days back to which every moment can be restored; older backups are deleted")
+	fl.StringArrayVar(&f.excluded, "backup-exclude", nil,
+		"Database that is not backed up; can be repeated, and replaces the whole list")
+	fl.StringVar(&f.publicKey, "backup-recovery-public-key", "",
+		"Public half of your own recovery key (age1…); by default the operator creates a key")
+	fl.BoolVar(&f.encrypt, "encrypt-backups", false,
+		"Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
+	fl.StringSliceVar(&f.encrypted, "encrypt-databases", nil,
+		"Databases that get TDE once the recovery key is saved, as NAME,… or '*'; replaces the whole list")
+	offer(
+		cmd,
+		"backup-mode",
+		string(v1alpha1.BackupManaged),
+		string(v1alpha1.BackupExternal),
+		string(v1alpha1.BackupDiscardLog),
+	)
 }
 
 // givenNames lists the flags of the policy that are on the command line.
 func (f *PolicyFlags) givenNames() []string {
 	var names []string
 	f.store.cmd.Flags().Visit(func(x *pflag.Flag) {
-		// create also has --backup-storage and --backup-storage-class, which describe a volume, and a flag that only sets others.
-		if strings.HasPrefix(x.Name, policyPrefix) && !strings.HasPrefix(x.Name, v1alpha1.VolumeBackup.SizeFlag()) && x.Name != SameStoreFlag {
+		// create also has --backup-storage and --backup-storage-class, which describe a volume, and a
+		// flag that only sets others.
+		if strings.HasPrefix(x.Name, policyPrefix) &&
+			!strings.HasPrefix(x.Name, v1alpha1.VolumeBackup.SizeFlag()) &&
+			x.Name != SameStoreFlag {
 			names = append(names, x.Name)
 		}
 	})
@@ -64,7 +87,8 @@ func (f *PolicyFlags) givenNames() []string {
 
 // Given reports whether any of the flags is on the command line.
 func (f *PolicyFlags) Given() bool {
-	return len(f.givenNames()) > 0 || slices.ContainsFunc([]string{"encrypt-backups", "encrypt-databases"}, f.store.cmd.Flags().Changed)
+	return len(f.givenNames()) > 0 ||
+		slices.ContainsFunc([]string{"encrypt-backups", "encrypt-databases"}, f.store.cmd.Flags().Changed)
 }
 
 // Apply returns a copy of the policy of the named server with the changes that the flags name. The policy can be nil.
@@ -104,7 +128,8 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 func (f *PolicyFlags) withoutStore(p *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	for _, name := range f.givenNames() {
 		if name != "backup-mode" && name != "backup-exclude" {
-			return nil, usage("leave it out, or name a store and no other mode", "--%s has no effect with the backup mode %s", name, p.Mode)
+			return nil, usage("leave it out, or name a store and no other mode",
+				"--%s has no effect with the backup mode %s", name, p.Mode)
 		}
 	}
 	// The operator reports every other setting as being without effect.
@@ -121,8 +146,10 @@ func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alp
 	switch {
 	case f.store.given("secret") && f.secret == "":
 		secret = nil
-	case f.store.given("secret") && (f.secret == v1alpha1.BackupSecretName(server) || f.secret == v1alpha1.RecoverySecretName(server)):
-		return nil, usage("give your Secret another name, such as "+server+"-store", "the operator writes Secret %s itself", f.secret)
+	case f.store.given("secret") &&
+		(f.secret == v1alpha1.BackupSecretName(server) || f.secret == v1alpha1.RecoverySecretName(server)):
+		return nil, usage("give your Secret another name, such as "+server+"-store",
+			"the operator writes Secret %s itself", f.secret)
 	case f.store.given("secret"):
 		secret = &v1alpha1.SecretReference{Name: f.secret}
 	case moved && secret != nil:
@@ -152,12 +179,16 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 	for _, x := range []struct {
 		flag, text string
 		field      *string
-	}{{flag: "full-schedule", text: f.full, field: &p.FullSchedule}, {flag: "differential-schedule", text: f.differential, field: &p.DifferentialSchedule}} {
+	}{
+		{flag: "full-schedule", text: f.full, field: &p.FullSchedule},
+		{flag: "differential-schedule", text: f.differential, field: &p.DifferentialSchedule},
+	} {
 		if !f.store.given(x.flag) {
 			continue
 		}
 		if _, err := cron.Parse(x.text); err != nil {
-			return usage("write minute, hour, day, month and weekday in quotes, such as '0 1 * * 0', or Never", "invalid --%s%s: %w", policyPrefix, x.flag, err)
+			return usage("write minute, hour, day, month and weekday in quotes, such as '0 1 * * 0', or Never",
+				"invalid --%s%s: %w", policyPrefix, x.flag, err)
 		}
 		*x.field = x.text
 	}
@@ -167,11 +198,13 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 func (f *PolicyFlags) applyLimits(p *v1alpha1.BackupSpec) error {
 	switch {
 	case f.interval < 30*time.Second || f.interval > time.Hour || f.interval%time.Second != 0:
-		return usage("write it as 30s or 5m", "--backup-log-interval must be whole seconds from 30s to 1h, got %s", f.interval)
+		return usage("write it as 30s or 5m", "--backup-log-interval must be whole seconds from 30s to 1h, got %s",
+			f.interval)
 	case f.retention < 1 || f.retention > 3650:
 		return usage("choose 1 to 3650", "--backup-retention-days must be from 1 to 3650, got %d", f.retention)
 	case f.publicKey != "" && !publicKeyForm.MatchString(f.publicKey): // not quoted: it may be the private half
-		return usage("age-keygen -y FILE prints it", "--backup-recovery-public-key must be a public key of age, which begins with age1")
+		return usage("age-keygen -y FILE prints it",
+			"--backup-recovery-public-key must be a public key of age, which begins with age1")
 	}
 	if f.store.given("log-interval") {
 		p.LogIntervalSeconds = int32(f.interval / time.Second)

@@ -21,12 +21,21 @@ import (
 
 // Unencrypted reports whether backups travel to a store over plain HTTP.
 func Unencrypted(s *v1alpha1.StoreSpec) bool {
-	return s != nil && ((s.S3 != nil && strings.HasPrefix(s.S3.Endpoint, "http://")) || (s.Azure != nil && strings.HasPrefix(s.Azure.ContainerURL, "http://")))
+	return s != nil &&
+		((s.S3 != nil && strings.HasPrefix(s.S3.Endpoint, "http://")) ||
+			(s.Azure != nil && strings.HasPrefix(s.Azure.ContainerURL, "http://")))
 }
 
-// CheckReferences refuses a store whose Secret or ConfigMap is missing from the namespace, or lacks what the operator needs.
+// CheckReferences refuses a store whose Secret or ConfigMap is missing from the namespace, or lacks what
+// the operator needs.
 // The warnings name what the user is not allowed to read, and what is unwise. It does not contact the store.
-func CheckReferences(ctx context.Context, c client.Reader, self cmdline.Program, namespace string, s *v1alpha1.StoreSpec) (warnings []string, err error) {
+func CheckReferences(
+	ctx context.Context,
+	c client.Reader,
+	self cmdline.Program,
+	namespace string,
+	s *v1alpha1.StoreSpec,
+) (warnings []string, err error) {
 	if s == nil {
 		return nil, nil
 	}
@@ -65,7 +74,8 @@ func (r *references) read(ctx context.Context, kind, name string, into client.Ob
 		r.warn("%s %s is not checked: you are not allowed to read it", kind, name)
 		return false, nil
 	case apierrors.IsNotFound(err):
-		return false, exit.Errorf(exit.NotFound, "create it: "+create, "there is no %s %s in namespace %s", kind, name, r.namespace)
+		return false, exit.Errorf(exit.NotFound, "create it: "+create, "there is no %s %s in namespace %s",
+			kind, name, r.namespace)
 	case err != nil:
 		return false, fmt.Errorf("read %s %s: %w", kind, name, err)
 	}
@@ -77,7 +87,8 @@ func (r *references) secret(ctx context.Context, name string) error {
 	if r.location.Azure != nil {
 		files = []string{backup.KeySASToken}
 	}
-	create := r.self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE", advice.Quote(name), r.namespace, strings.Join(files, "=FILE --from-file="))
+	create := r.self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
+		advice.Quote(name), r.namespace, strings.Join(files, "=FILE --from-file="))
 	var s corev1.Secret
 	if ok, err := r.read(ctx, "Secret", name, &s, create); !ok {
 		return err
@@ -87,7 +98,8 @@ func (r *references) secret(ctx context.Context, name string) error {
 }
 
 func (r *references) certificate(ctx context.Context, name, key string) error {
-	create := r.self.Kubectl("create configmap %s -n %s --from-file=%s=FILE", advice.Quote(name), r.namespace, advice.Quote(key))
+	create := r.self.Kubectl("create configmap %s -n %s --from-file=%s=FILE",
+		advice.Quote(name), r.namespace, advice.Quote(key))
 	var m corev1.ConfigMap
 	if ok, err := r.read(ctx, "ConfigMap", name, &m, create); !ok {
 		return err
@@ -107,8 +119,8 @@ func setReferences(s *v1alpha1.StoreSpec, secret *v1alpha1.SecretReference, ca *
 	}
 }
 
-// OpenAsPods opens a store with the Secret and the ConfigMap that it names. Without a Secret that the user can read, it takes the
-// keys in the environment. It sends no request.
+// OpenAsPods opens a store with the Secret and the ConfigMap that it names. Without a Secret that the user can read, it
+// takes the keys in the environment. It sends no request.
 func OpenAsPods(ctx context.Context, c client.Reader, namespace string, s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys, ca := s.References()
 	var secret corev1.Secret

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Restorable says to which times the databases of a server can be restored. It is "" if nothing is known of backups that
-// another tool takes.
+// Restorable says to which times the databases of a server can be restored. It is "" if nothing is known of backups
+// that another tool takes.
 func Restorable(b status.Backups, now time.Time) string {
 	switch {
 	case b.Mode == v1alpha1.BackupDiscardLog:
@@ -26,7 +26,8 @@ func Restorable(b status.Backups, now time.Time) string {
 	case b.Waiting >= b.Databases:
 		return "nothing can be restored yet: waiting for the first full backup"
 	case b.Waiting > 0:
-		return fmt.Sprintf("%d of %d databases cannot be restored yet: waiting for the first full backup", b.Waiting, b.Databases)
+		return fmt.Sprintf("%d of %d databases cannot be restored yet: waiting for the first full backup",
+			b.Waiting, b.Databases)
 	case b.Until == nil && b.LastFull != nil:
 		return "no log backups; last full backup " + MomentAgo(*b.LastFull, now)
 	case b.Until == nil:

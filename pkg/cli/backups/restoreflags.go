@@ -34,7 +34,8 @@ type RestoreFlags struct {
 	databases                             []string
 	keySecret, backup                     string
 	follow, sameStore                     bool
-	// KeyFile is the file with the recovery key, and IgnoredArchive the newer archive that a user has chosen not to restore.
+	// KeyFile is the file with the recovery key, and IgnoredArchive the newer archive that a user has
+	// chosen not to restore.
 	KeyFile, IgnoredArchive string
 }
 
@@ -43,20 +44,31 @@ func (f *RestoreFlags) AddTo(cmd *cobra.Command) {
 	f.store.urlFlag = "from"
 	f.store.AddTo(cmd, "restore-")
 	fl := cmd.Flags()
-	fl.Lookup("restore-from").Usage = "Store from which databases, logins and jobs are restored: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
-	fl.StringVar(&f.secret, "restore-secret", "", "Secret with the keys of that store; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "restore-ca-configmap", "", "ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
+	fl.Lookup("restore-from").Usage = "Store from which databases, logins and jobs are restored: " +
+		"s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
+	fl.StringVar(&f.secret, "restore-secret", "",
+		"Secret with the keys of that store; without one, the pods' cloud identity is used")
+	fl.StringVar(&f.ca, "restore-ca-configmap", "",
+		"ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
 	fl.StringVar(&f.archive, "restore-archive", "", "Archive to restore, as backup list shows it")
-	fl.StringVar(&f.server, "restore-server", "", "Group or instance whose newest archive is restored, as NAME or NAMESPACE/NAME; by default the new one's name")
-	fl.StringVar(&f.at, "restore-at", "", "Moment to restore to: '2026-12-17 14:00' in your time zone, RFC 3339, or '10m ago'; by default the latest")
+	fl.StringVar(&f.server, "restore-server", "",
+		"Group or instance whose newest archive is restored, as NAME or NAMESPACE/NAME; by default the new one's name")
+	fl.StringVar(&f.at, "restore-at", "",
+		"Moment to restore to: '2026-12-17 14:00' in your time zone, RFC 3339, or '10m ago'; by default the latest")
 	fl.StringVar(&f.backup, "restore-backup", "", "Named backup to restore, in the place of a moment")
-	fl.BoolVar(&f.follow, "restore-follow", false, "Create a standby: it stays closed and takes each new backup, until a cutover")
+	fl.BoolVar(&f.follow, "restore-follow", false,
+		"Create a standby: it stays closed and takes each new backup, until a cutover")
 	fl.StringArrayVar(&f.databases, "restore-database", nil, "Database to restore; can be repeated; by default all")
-	fl.StringVar(&f.jobs, "restore-jobs", string(v1alpha1.JobsDisabled), "State of the restored SQL Server Agent jobs: Disabled, or Enabled as they were")
-	fl.StringVar(&f.IgnoredArchive, "restore-ignore-archive", "", "Newer archive of this server in spite of which an older one is restored")
-	fl.StringVar(&f.KeyFile, "recovery-key-file", "", "File with the recovery key of the backups; it is stored in a Secret")
-	fl.StringVar(&f.keySecret, "recovery-key-secret", "", "Secret that has the recovery key of the backups in its entry "+v1alpha1.RecoveryKeyPrivate)
-	fl.BoolVar(&f.sameStore, SameStoreFlag, false, "Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
+	fl.StringVar(&f.jobs, "restore-jobs", string(v1alpha1.JobsDisabled),
+		"State of the restored SQL Server Agent jobs: Disabled, or Enabled as they were")
+	fl.StringVar(&f.IgnoredArchive, "restore-ignore-archive", "",
+		"Newer archive of this server in spite of which an older one is restored")
+	fl.StringVar(&f.KeyFile, "recovery-key-file", "",
+		"File with the recovery key of the backups; it is stored in a Secret")
+	fl.StringVar(&f.keySecret, "recovery-key-secret", "",
+		"Secret that has the recovery key of the backups in its entry "+v1alpha1.RecoveryKeyPrivate)
+	fl.BoolVar(&f.sameStore, SameStoreFlag, false,
+		"Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
 	arguments.Once(fl, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
 	offer(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
 }
@@ -69,7 +81,8 @@ func (f *RestoreFlags) Given() (given bool) {
 	return given
 }
 
-// ShareStore carries out --backup-same-store: it sets the flags of the backup store to the values of those of the restore.
+// ShareStore carries out --backup-same-store: it sets the flags of the backup store to the values of
+// those of the restore.
 func (f *RestoreFlags) ShareStore() error {
 	fl := f.store.cmd.Flags()
 	switch mode := v1alpha1.BackupMode(fl.Lookup("backup-mode").Value.String()); {
@@ -108,7 +121,8 @@ func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
 	return self.Command("backup configure", args...)
 }
 
-// Spec returns spec.restoreFrom for a new server, or nil without the flags. With KeyFile, the caller adds the Secret's name.
+// Spec returns spec.restoreFrom for a new server, or nil without the flags. With KeyFile, the caller adds
+// the Secret's name.
 func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerRestoreFrom, error) {
 	if !f.Given() {
 		return nil, nil
@@ -117,11 +131,20 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(f.check(server), CheckNotEmpty(f.store.cmd, "restore-at"), CheckBackupFlag(f.store.cmd, "restore-backup", "restore-at", "restore-follow")); err != nil {
+	if err := cmp.Or(
+		f.check(server),
+		CheckNotEmpty(f.store.cmd, "restore-at"),
+		CheckBackupFlag(f.store.cmd, "restore-backup", "restore-at", "restore-follow"),
+	); err != nil {
 		return nil, err
 	}
 	nameReferences(s, f.secret, f.ca)
-	from := &v1alpha1.ServerRestoreFrom{Store: *s, Archive: f.archive, Follow: f.follow, Databases: slices.Compact(slices.Sorted(slices.Values(f.databases)))}
+	from := &v1alpha1.ServerRestoreFrom{
+		Store:     *s,
+		Archive:   f.archive,
+		Follow:    f.follow,
+		Databases: slices.Compact(slices.Sorted(slices.Values(f.databases))),
+	}
 	if f.archive == "" {
 		from.Server = cmp.Or(f.server, server)
 	}
@@ -133,7 +156,8 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	}
 	at, err := ParseTime("--restore-at", f.at, now)
 	if err == nil && at.At.After(now) {
-		err = usage("check the date and the time zone; leave the flag out for the latest moment", "--restore-at %s is in the future", Exact(at.At))
+		err = usage("check the date and the time zone; leave the flag out for the latest moment",
+			"--restore-at %s is in the future", Exact(at.At))
 	}
 	at.Backup = f.backup
 	from.PointInTime = at.PointInTime()
@@ -147,9 +171,11 @@ func (f *RestoreFlags) check(server string) error {
 	case f.follow && f.at != "":
 		return usage("leave one out", "--restore-follow takes each new backup, so it cannot stop at --restore-at")
 	case f.archive != "" && archive.CheckID(f.archive) != nil:
-		return usage("backup list --store shows the archives", "--restore-archive must be a name such as demo-k3v9x2, got %q", f.archive)
+		return usage("backup list --store shows the archives",
+			"--restore-archive must be a name such as demo-k3v9x2, got %q", f.archive)
 	case f.server != "" && !serverForm.MatchString(f.server):
-		return usage("write NAME or NAMESPACE/NAME", "--restore-server must name a group or an instance, got %q", f.server)
+		return usage("write NAME or NAMESPACE/NAME",
+			"--restore-server must name a group or an instance, got %q", f.server)
 	case f.jobs != string(v1alpha1.JobsDisabled) && f.jobs != string(v1alpha1.JobsEnabled):
 		return usage("use Disabled or Enabled", "unknown state of jobs %q", f.jobs)
 	case f.KeyFile != "" && f.keySecret != "":
@@ -157,7 +183,8 @@ func (f *RestoreFlags) check(server string) error {
 	case f.jobs == string(v1alpha1.JobsEnabled) && f.KeyFile == "" && f.keySecret == "":
 		return usage("add --recovery-key-file", "jobs are restored only with the recovery key")
 	case f.secret == v1alpha1.BackupSecretName(server):
-		return usage("give your Secret another name, such as "+server+"-store", "the operator writes Secret %s itself", f.secret)
+		return usage("give your Secret another name, such as "+server+"-store",
+			"the operator writes Secret %s itself", f.secret)
 	case slices.Contains(f.databases, ""):
 		return usage("leave the flag out to restore all", "--restore-database must name a database")
 	}

@@ -7,8 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last restore test. It returns nil if
-// that is not known: the restore of less than 1 GiB is mostly fixed costs, and says nothing about a much larger one.
+// RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last
+// restore test. It returns nil if that is not known: the restore of less than 1 GiB is mostly fixed
+// costs, and says nothing about a much larger one.
 func RestoreSeconds(s *v1alpha1.RestoreTestStatus, database string) *int64 {
 	var bytes int64
 	for _, d := range s.Proofs() {

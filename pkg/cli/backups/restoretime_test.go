@@ -14,10 +14,20 @@ func TestRestoreSeconds_NeedsAMeasurementThatTells(t *testing.T) {
 		rate     *v1alpha1.RestoreRate
 		database string
 		want     int64
-	}{{rate: nil, database: "", want: 0}, {rate: large, database: "", want: 20580}, {rate: large, database: "ledger", want: 20480}, {rate: large, database: "new", want: 0}, {rate: tiny, database: "ledger", want: 0}, {rate: tiny, database: "tiny", want: 2}} {
-		got := RestoreSeconds(&v1alpha1.RestoreTestStatus{Rate: c.rate, Databases: []v1alpha1.ProvenDatabase{
-			{Name: "ledger", Bytes: 2 << 40}, {Name: "hr", Bytes: 10 << 30}, {Name: "tiny", Bytes: 16 << 20},
-		}}, c.database)
+	}{
+		{rate: nil, database: "", want: 0},
+		{rate: large, database: "", want: 20580},
+		{rate: large, database: "ledger", want: 20480},
+		{rate: large, database: "new", want: 0},
+		{rate: tiny, database: "ledger", want: 0},
+		{rate: tiny, database: "tiny", want: 2},
+	} {
+		got := RestoreSeconds(&v1alpha1.RestoreTestStatus{
+			Rate: c.rate,
+			Databases: []v1alpha1.ProvenDatabase{
+				{Name: "ledger", Bytes: 2 << 40}, {Name: "hr", Bytes: 10 << 30}, {Name: "tiny", Bytes: 16 << 20},
+			},
+		}, c.database)
 		if (got == nil) != (c.want == 0) || (got != nil && *got != c.want) {
 			t.Errorf("%+v: %s", c, RestoreTime(got))
 		}

@@ -12,7 +12,9 @@ import (
 
 // RestoreProgress says in one line how far the restore of a server is.
 func RestoreProgress(r *v1alpha1.ServerRestoreStatus) string {
-	text := fmt.Sprintf("%d of %s restored · %s of %s", r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), humanize.Size(r.Bytes), humanize.Size(r.TotalBytes))
+	text := fmt.Sprintf("%d of %s restored · %s of %s",
+		r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), humanize.Size(r.Bytes),
+		humanize.Size(r.TotalBytes))
 	var running []string
 	for _, d := range r.Databases {
 		if d.State == string(backup.DatabaseRestoring) {

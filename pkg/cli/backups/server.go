@@ -47,9 +47,15 @@ func OfServer(o client.Object) Server {
 	shown := v.Status()
 	g := v.Group
 	s := Server{
-		Object: o, Spec: v.ServerSpec(), Conditions: shown.Conditions, LastRequest: shown.LastRequest,
-		ObservedGeneration: shown.ObservedGeneration, Restore: shown.Restore, Integrity: shown.Integrity,
-		Status: *cmp.Or(shown.Backup, &v1alpha1.BackupStatus{}), Tests: *cmp.Or(shown.RestoreTest, &v1alpha1.RestoreTestStatus{}),
+		Object:             o,
+		Spec:               v.ServerSpec(),
+		Conditions:         shown.Conditions,
+		LastRequest:        shown.LastRequest,
+		ObservedGeneration: shown.ObservedGeneration,
+		Restore:            shown.Restore,
+		Integrity:          shown.Integrity,
+		Status:             *cmp.Or(shown.Backup, &v1alpha1.BackupStatus{}),
+		Tests:              *cmp.Or(shown.RestoreTest, &v1alpha1.RestoreTestStatus{}),
 	}
 	if g == nil {
 		s.Pods = v.ReplicaNames()
@@ -89,7 +95,8 @@ func Managed(c *change.Call) error {
 	if mode == v1alpha1.BackupManaged {
 		return nil
 	}
-	return exit.Errorf(exit.Refused, "set them up: "+SetUp(c.Factory.Program(), c.Name), "the operator takes no backups of %s: its backup mode is %s", c.Name, mode)
+	return exit.Errorf(exit.Refused, "set them up: "+SetUp(c.Factory.Program(), c.Name),
+		"the operator takes no backups of %s: its backup mode is %s", c.Name, mode)
 }
 
 // Managers returns the client for the instance managers of a call's cluster.
@@ -101,7 +108,8 @@ func Managers(c *change.Call) (*cluster.Managers, error) {
 	return cluster.NewManagers(config)
 }
 
-// Timeline fetches the timeline of the server that a call has loaded. With a database, it has at least all history of that one.
+// Timeline fetches the timeline of the server that a call has loaded. With a database, it has at least
+// all history of that one.
 func Timeline(ctx context.Context, c *change.Call, database string) (backup.Listing, error) {
 	managers, err := Managers(c)
 	if err != nil {
@@ -110,9 +118,14 @@ func Timeline(ctx context.Context, c *change.Call, database string) (backup.List
 	return Of(c).Timeline(ctx, managers, c.Factory.Program(), database)
 }
 
-// Timeline fetches the timeline of the server. Every instance manager reads the same archive, so the secondaries are asked if
-// the primary does not answer. The error is that of the first one, and its hint has a command of self.
-func (s Server) Timeline(ctx context.Context, managers *cluster.Managers, self cmdline.Program, database string) (backup.Listing, error) {
+// Timeline fetches the timeline of the server. Every instance manager reads the same archive, so the secondaries are
+// asked if the primary does not answer. The error is that of the first one, and its hint has a command of self.
+func (s Server) Timeline(
+	ctx context.Context,
+	managers *cluster.Managers,
+	self cmdline.Program,
+	database string,
+) (backup.Listing, error) {
 	first := errors.New("it has no replica")
 	for i, pod := range s.Pods {
 		t, err := managers.Timeline(ctx, s.GetNamespace(), pod, database)
@@ -142,5 +155,6 @@ func (s Server) Timeline(ctx context.Context, managers *cluster.Managers, self c
 
 // Unlisted is the line for a database whose older backups were not read.
 func Unlisted(before time.Time, zone *time.Location) string {
-	return "backups before " + humanize.Stamp(before, zone) + " are not listed or counted; backup list with --database shows them"
+	return "backups before " + humanize.Stamp(before, zone) +
+		" are not listed or counted; backup list with --database shows them"
 }

@@ -20,9 +20,12 @@ func (f *SourceFlags) AddTo(cmd *cobra.Command) {
 	f.store.urlFlag = "url"
 	f.store.AddTo(cmd, "source-")
 	fl := cmd.Flags()
-	fl.Lookup("source-url").Usage = "Declare the source as this store: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
-	fl.StringVar(&f.secret, "source-secret", "", "Secret with the keys of that store; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "source-ca-configmap", "", "ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
+	fl.Lookup("source-url").Usage = "Declare the source as this store: " +
+		"s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
+	fl.StringVar(&f.secret, "source-secret", "",
+		"Secret with the keys of that store; without one, the pods' cloud identity is used")
+	fl.StringVar(&f.ca, "source-ca-configmap", "",
+		"ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
 	arguments.Once(cmd.Flags(), "source-url")
 }
 

@@ -15,10 +15,11 @@ import (
 )
 
 // urlForms is the hint for a store URL that cannot be read.
-const urlForms = "write s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX; the address of an S3 server has a flag of its own"
+const urlForms = "write s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX; " +
+	"the address of an S3 server has a flag of its own"
 
-// emulatorAccount is the default account of Azure's storage emulator. With it, and with an IP address as the host, the account
-// is in the path of a URL.
+// emulatorAccount is the default account of Azure's storage emulator. With it, and with an IP address as the host, the
+// account is in the path of a URL.
 const emulatorAccount = "devstoreaccount1"
 
 // The forms that the CRDs and the stores accept.
@@ -37,8 +38,10 @@ func usage(hint, format string, args ...any) error {
 // ParseURL reads the URL of a store. Its errors quote no part of a URL that may hold a key.
 func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	if strings.ContainsAny(text, "?@#") {
-		return nil, usage("remove the key or token from the URL: keys are read from a Secret or from environment variables",
-			"the URL of a store must not contain ?, @ or #")
+		return nil, usage(
+			"remove the key or token from the URL: keys are read from a Secret or from environment variables",
+			"the URL of a store must not contain ?, @ or #",
+		)
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
@@ -64,7 +67,9 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	if !containerForm.MatchString(container) {
 		return nil, usage(urlForms, "the URL %s names no container", text)
 	}
-	return &v1alpha1.StoreSpec{Azure: &v1alpha1.AzureStoreSpec{ContainerURL: account + "/" + container, Prefix: prefix}}, checkPrefix(prefix)
+	return &v1alpha1.StoreSpec{
+		Azure: &v1alpha1.AzureStoreSpec{ContainerURL: account + "/" + container, Prefix: prefix},
+	}, checkPrefix(prefix)
 }
 
 func checkPrefix(prefix string) error {
@@ -105,7 +110,11 @@ func Arguments(s *v1alpha1.StoreSpec) []string {
 	if s == nil || s.S3 == nil {
 		return args
 	}
-	for _, f := range [][]string{{"--endpoint", s.S3.Endpoint}, {"--region", s.S3.Region}, {"--addressing-style", s.S3.AddressingStyle}} {
+	for _, f := range [][]string{
+		{"--endpoint", s.S3.Endpoint},
+		{"--region", s.S3.Region},
+		{"--addressing-style", s.S3.AddressingStyle},
+	} {
 		if f[1] != "" {
 			args = append(args, f...)
 		}
@@ -129,7 +138,8 @@ func (f *StoreFlags) AddTo(cmd *cobra.Command, prefix string) {
 	f.prefix = prefix
 	f.urlFlag = cmp.Or(f.urlFlag, "store")
 	fl := cmd.Flags()
-	fl.StringVar(&f.url, prefix+f.urlFlag, "", "Store of the backups: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX")
+	fl.StringVar(&f.url, prefix+f.urlFlag, "",
+		"Store of the backups: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX")
 	fl.StringVar(&f.endpoint, prefix+"endpoint", "", "URL of the S3 server, if it is not Amazon S3")
 	fl.StringVar(&f.region, prefix+"region", "", "Region of the S3 bucket; by default the store is asked")
 	fl.StringVar(&f.style, prefix+"addressing-style", "", "How the S3 bucket is addressed: Auto, Path or VirtualHost")
@@ -151,7 +161,8 @@ func (f *StoreFlags) givenForS3() bool {
 	return f.given("endpoint") || f.given("region") || f.given("addressing-style")
 }
 
-// Apply returns a copy of a store with the changes that the flags name. Without a store to begin with, the URL is required.
+// Apply returns a copy of a store with the changes that the flags name. Without a store to begin with,
+// the URL is required.
 func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	s := to.DeepCopy()
 	if f.given(f.urlFlag) {
@@ -175,7 +186,9 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 	case s.S3 != nil:
 		return s, f.applyS3(s.S3)
 	case f.givenForS3():
-		return nil, usage("leave them out", "--%[1]sendpoint, --%[1]sregion and --%[1]saddressing-style are for S3, and the store is in Azure", f.prefix)
+		return nil, usage("leave them out",
+			"--%[1]sendpoint, --%[1]sregion and --%[1]saddressing-style are for S3, and the store is in Azure",
+			f.prefix)
 	}
 	return s, nil
 }
@@ -196,7 +209,8 @@ func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
 func checkS3(s *v1alpha1.S3StoreSpec) error {
 	switch {
 	case s.Endpoint != "" && !endpointForm.MatchString(s.Endpoint):
-		return usage("write it as https://s3.example.com:9000", "the endpoint must be a URL with https or http, and without a path or keys")
+		return usage("write it as https://s3.example.com:9000",
+			"the endpoint must be a URL with https or http, and without a path or keys")
 	case !regionForm.MatchString(s.Region):
 		return usage("write it as us-east-1", "%q is not a region", s.Region)
 	}

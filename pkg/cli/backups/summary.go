@@ -20,18 +20,22 @@ func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 	case s.LastFailure != nil:
 		rows = append(rows, "not proven: the restore test failed "+MomentAgo(s.LastFailure.CompletedAt.Time, now))
 	case ok != nil:
-		rows = append(rows, "proven "+MomentAgo(ok.CompletedAt.Time, now)+" in "+humanize.Age(ok.CompletedAt.Sub(ok.StartedAt.Time)))
+		rows = append(rows,
+			"proven "+MomentAgo(ok.CompletedAt.Time, now)+" in "+humanize.Age(ok.CompletedAt.Sub(ok.StartedAt.Time)))
 	default:
 		rows = append(rows, "not proven by a restore test yet")
 	}
 	rows = append(rows, RestoreTime(RestoreSeconds(s, "")))
 	switch {
 	case s.Current != nil:
-		return append(rows, "restore test in progress for "+humanize.Age(now.Sub(s.Current.StartedAt.Time))+": "+Printable(s.Current.Message))
+		return append(rows,
+			"restore test in progress for "+humanize.Age(now.Sub(s.Current.StartedAt.Time))+": "+
+				Printable(s.Current.Message))
 	case s.Waiting != "":
 		rows = append(rows, "restore test due: "+s.Waiting)
 	case s.Last != nil && s.Last.Result == v1alpha1.RestoreTestSkipped:
-		rows = append(rows, "restore test skipped "+MomentAgo(s.Last.CompletedAt.Time, now)+": "+Printable(s.Last.Message))
+		rows = append(rows,
+			"restore test skipped "+MomentAgo(s.Last.CompletedAt.Time, now)+": "+Printable(s.Last.Message))
 	}
 	return append(rows, Unproven(s.Proofs())...)
 }

@@ -28,7 +28,9 @@ const timeForms = "write '2026-12-17 14:00', 2026-12-17T14:00:00Z or '10m ago'"
 
 var (
 	// clockForm has the date, the hour with the minute, the seconds, the zone, and the zone's hours and minutes.
-	clockForm = regexp.MustCompile(`^(?:(\d{4}-\d\d-\d\d)(?:T| +))?(\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)? *(Z|UTC|([+-]\d\d)(?::?(\d\d))?)?$`)
+	clockForm = regexp.MustCompile(
+		`^(?:(\d{4}-\d\d-\d\d)(?:T| +))?(\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)? *(Z|UTC|([+-]\d\d)(?::?(\d\d))?)?$`,
+	)
 	// ageUnit matches the units that their first letter can replace.
 	ageUnit        = regexp.MustCompile(` *(?:(?:day|hour|minute|min|second|sec)s?)\b| +[dhms]\b`)
 	spaceAfterUnit = regexp.MustCompile(`([dhms]) +`)
@@ -43,7 +45,8 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	if age, relative := strings.CutSuffix(text, " ago"); relative {
 		d, ok := parseAge(age)
 		if !ok {
-			return Time{}, exit.Errorf(exit.Usage, "write '90s ago', '10m ago', '1h30m ago' or '2d ago'", "%s must have a positive duration before ago, got %q", flag, text)
+			return Time{}, exit.Errorf(exit.Usage, "write '90s ago', '10m ago', '1h30m ago' or '2d ago'",
+				"%s must have a positive duration before ago, got %q", flag, text)
 		}
 		return Time{At: now.Add(-d).Truncate(time.Millisecond)}, nil
 	}
@@ -71,8 +74,8 @@ func brokenRule(text string) string {
 	return "be a date with a time"
 }
 
-// CheckNotEmpty refuses a flag for a moment that is given without a value. An unset variable of a script must not mean the
-// latest moment, which has the very damage that the restore is to undo.
+// CheckNotEmpty refuses a flag for a moment that is given without a value. An unset variable of a script must not mean
+// the latest moment, which has the very damage that the restore is to undo.
 func CheckNotEmpty(cmd *cobra.Command, flag string) error {
 	if f := cmd.Flags().Lookup(flag); f.Changed && strings.TrimSpace(f.Value.String()) == "" {
 		return exit.Errorf(exit.Usage, timeForms+"; for the latest moment, write latest", "--%s is empty", flag)
@@ -80,7 +83,8 @@ func CheckNotEmpty(cmd *cobra.Command, flag string) error {
 	return nil
 }
 
-// CheckBackupFlag refuses a flag with the name of a backup if its value is no name, or if one of the other flags is given too.
+// CheckBackupFlag refuses a flag with the name of a backup if its value is no name, or if one of the
+// other flags is given too.
 func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
 	f := cmd.Flags().Lookup(flag)
 	if !f.Changed {
@@ -94,8 +98,8 @@ func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
 	return exit.With(exit.Usage, "correct --"+flag+"; backup list shows the names", backup.CheckName(f.Value.String()))
 }
 
-// parseClock returns zero if the text is no time. Without a zone, the result is in UTC. Without a date, it is today where the
-// clock shows that time.
+// parseClock returns zero if the text is no time. Without a zone, the result is in UTC. Without a date, it is today
+// where the clock shows that time.
 func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	m := clockForm.FindStringSubmatch(strings.ToUpper(text))
 	if m == nil {
@@ -119,7 +123,8 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	if zoned {
 		now = now.In(zone)
 	}
-	at, _ = time.ParseInLocation(time.DateTime, cmp.Or(date, now.Format(time.DateOnly))+" "+clock+seconds, zone) // zero if invalid
+	// zero if invalid
+	at, _ = time.ParseInLocation(time.DateTime, cmp.Or(date, now.Format(time.DateOnly))+" "+clock+seconds, zone)
 	return at.Truncate(time.Millisecond), zoned
 }
 
@@ -150,7 +155,8 @@ func local(flag, text string, wall time.Time, zone *time.Location) (Time, error)
 	case 1:
 		return Time{At: all[0], wall: wall}, nil
 	default:
-		return Time{}, exit.Errorf(exit.Usage, "for the first one use "+flag+" "+Exact(all[0])+", for the second "+flag+" "+Exact(all[1]),
+		return Time{}, exit.Errorf(exit.Usage,
+			"for the first one use "+flag+" "+Exact(all[0])+", for the second "+flag+" "+Exact(all[1]),
 			"%s %q occurs twice in your time zone, because the clocks were put back then", flag, text)
 	}
 }
@@ -167,14 +173,17 @@ func readings(wall time.Time, zone *time.Location) (all []time.Time) {
 	return all
 }
 
-// Elsewhere returns what the typed time means in another zone, or zero if that is the same moment or the zone was typed too.
+// Elsewhere returns what the typed time means in another zone, or zero if that is the same moment or the
+// zone was typed too.
 func (m Time) Elsewhere(zone string) time.Time {
 	there, err := time.LoadLocation(zone)
 	if m.wall.IsZero() || err != nil {
 		return time.Time{}
 	}
 	w := m.wall
-	if at := time.Date(w.Year(), w.Month(), w.Day(), w.Hour(), w.Minute(), w.Second(), w.Nanosecond(), there); !at.Equal(m.At) {
+	if at := time.Date(
+		w.Year(), w.Month(), w.Day(), w.Hour(), w.Minute(), w.Second(), w.Nanosecond(), there,
+	); !at.Equal(m.At) {
 		return at
 	}
 	return time.Time{}

@@ -46,13 +46,27 @@ func TestParseTime(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"2026-10-25 02:30": "occurs twice", "2026-03-29 02:30": "does not exist", "2026-12-17": "a date with a time", "12/17/2026 14:00": "YYYY-MM-DD",
-		"-5m ago": "positive", "ten ago": "positive", "0001-01-01T00:00:00Z": "a date with a time", "2026-12-17 14:00 CET": "an offset",
-		"yesterday 14:00": "YYYY-MM-DD", "27.12.2026 08:23": "YYYY-MM-DD", "8:23:10 AM": "24-hour", "09:23:10 CET": "an offset",
+		"2026-10-25 02:30":     "occurs twice",
+		"2026-03-29 02:30":     "does not exist",
+		"2026-12-17":           "a date with a time",
+		"12/17/2026 14:00":     "YYYY-MM-DD",
+		"-5m ago":              "positive",
+		"ten ago":              "positive",
+		"0001-01-01T00:00:00Z": "a date with a time",
+		"2026-12-17 14:00 CET": "an offset",
+		"yesterday 14:00":      "YYYY-MM-DD",
+		"27.12.2026 08:23":     "YYYY-MM-DD",
+		"8:23:10 AM":           "24-hour",
+		"09:23:10 CET":         "an offset",
 		// Without their spaces, these are other times: 11 December at 04:00, 14:00, and 130 minutes ago.
-		"2026-12-1 14:00": "a date with a time", "1 4:00": "a date with a time", "1 30m ago": "positive", "1 month ago": "positive", "1M ago": "positive",
+		"2026-12-1 14:00": "a date with a time",
+		"1 4:00":          "a date with a time",
+		"1 30m ago":       "positive",
+		"1 month ago":     "positive",
+		"1M ago":          "positive",
 	} {
-		if _, err := ParseTime("--at", text, berlin(t)); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), want) {
+		if _, err := ParseTime("--at", text, berlin(t)); exit.Of(err) != exit.Usage ||
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
@@ -63,7 +77,12 @@ func TestMoment_Elsewhere(t *testing.T) {
 	for _, x := range []struct {
 		text, zone string
 		differs    bool
-	}{{text: "14:00", zone: "UTC", differs: true}, {text: "14:00", zone: "Europe/Paris", differs: false}, {text: "2026-12-17T14:00:00+01:00", zone: "UTC", differs: false}, {text: "10m ago", zone: "UTC", differs: false}} {
+	}{
+		{text: "14:00", zone: "UTC", differs: true},
+		{text: "14:00", zone: "Europe/Paris", differs: false},
+		{text: "2026-12-17T14:00:00+01:00", zone: "UTC", differs: false},
+		{text: "10m ago", zone: "UTC", differs: false},
+	} {
 		if m, _ := ParseTime("--at", x.text, berlin(t)); m.Elsewhere(x.zone).IsZero() == x.differs {
 			t.Errorf("%+v: got %s", x, m.Elsewhere(x.zone))
 		}
@@ -93,7 +112,10 @@ func TestParseTime_AcceptsEveryPrintedMoment(t *testing.T) {
 	at := time.Date(2026, 10, 25, 1, 30, 0, 0, time.UTC) // Berlin's clocks show this time twice
 	fine := at.Add(250 * time.Millisecond)
 	for text, want := range map[string]time.Time{
-		humanize.RFC3339(fine): at, humanize.Stamp(fine, now.Location()): at, humanize.Exact(fine): fine, humanize.ExactIn(fine, now.Location()): fine,
+		humanize.RFC3339(fine):                 at,
+		humanize.Stamp(fine, now.Location()):   at,
+		humanize.Exact(fine):                   fine,
+		humanize.ExactIn(fine, now.Location()): fine,
 	} {
 		if m, err := ParseTime("--at", text, now); err != nil || !m.At.Equal(want) {
 			t.Errorf("%s: got %v, %v", text, m.At, err)

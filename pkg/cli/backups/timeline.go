@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Holes returns the spans between the windows of a database that cannot be restored. Abandoned windows fill none. A database
-// that has only single moments, as with SIMPLE recovery, has no holes. Nor is the time from lastLog, the end of its newest log
-// backup, to a full or differential backup a hole: the next log backup covers it.
+// Holes returns the spans between the windows of a database that cannot be restored. Abandoned windows fill none. A
+// database that has only single moments, as with SIMPLE recovery, has no holes. Nor is the time from lastLog, the end
+// of its newest log backup, to a full or differential backup a hole: the next log backup covers it.
 func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 	var holes []backup.Window
 	var last backup.Window
@@ -20,7 +20,9 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 		if w.Abandoned {
 			continue
 		}
-		if !last.Until.IsZero() && w.From.After(last.Until) && (!single(w) || (!single(last) && lastLog.After(last.Until))) {
+		if !last.Until.IsZero() &&
+			w.From.After(last.Until) &&
+			(!single(w) || (!single(last) && lastLog.After(last.Until))) {
 			holes = append(holes, backup.Window{From: last.Until, Until: w.From})
 		}
 		if w.Until.After(last.Until) {
@@ -32,7 +34,8 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 
 func single(w backup.Window) bool { return w.From.Equal(w.Until) }
 
-// WindowText formats a window in a zone so that both printed times can be restored: "2026-12-17T01:04:00Z to 2026-12-17T14:02:31Z".
+// WindowText formats a window in a zone so that both printed times can be restored: "2026-12-17T01:04:00Z to
+// 2026-12-17T14:02:31Z".
 // A window without two whole seconds is one time.
 func WindowText(w backup.Window, zone *time.Location) string {
 	w = printed(w)
@@ -74,7 +77,10 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	newest := -1
 	for i, w := range windows {
 		if w.Abandoned {
-			lines = append(lines, line{at: w.From, text: "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)"})
+			lines = append(lines, line{
+				at:   w.From,
+				text: "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)",
+			})
 			continue
 		}
 		lines = append(lines, line{at: w.From, text: "restorable  " + WindowText(w, zone)})
@@ -99,7 +105,8 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 				until = printed(w).From
 			}
 		}
-		text := fmt.Sprintf("HOLE        %s to %s (%s)", humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(h))
+		text := fmt.Sprintf("HOLE        %s to %s (%s)",
+			humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(h))
 		lines = append(lines, line{at: h.From, text: text})
 	}
 	slices.SortStableFunc(lines, func(a, b line) int { return a.at.Compare(b.at) })

@@ -23,7 +23,9 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 	lost := window(5*time.Hour, 5*time.Hour+40*time.Second)
 	lost.Abandoned = true
 	windows := []backup.Window{
-		window(2*time.Hour+100*time.Millisecond, 5*time.Hour), lost, window(5*time.Hour+time.Minute, 9*time.Hour+900*time.Millisecond),
+		window(2*time.Hour+100*time.Millisecond, 5*time.Hour),
+		lost,
+		window(5*time.Hour+time.Minute, 9*time.Hour+900*time.Millisecond),
 	}
 	now := midnight.Add(10 * time.Hour).In(time.FixedZone("CET", 3600))
 	want := []string{
@@ -35,7 +37,9 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 	if diff := cmp.Diff(want, backups.WindowLines(windows, time.Time{}, now)); diff != "" {
 		t.Error(diff)
 	}
-	if got := backups.Bar(windows, time.Time{}, midnight, midnight.Add(12*time.Hour-time.Second), 12); got != "··███░████··" {
+	if got := backups.Bar(
+		windows, time.Time{}, midnight, midnight.Add(12*time.Hour-time.Second), 12,
+	); got != "··███░████··" {
 		t.Errorf("got %s", got)
 	}
 	if got := humanize.Zone(now); got != "CET (UTC+01:00)" {
@@ -66,7 +70,8 @@ func TestWindows_ABackupAfterTheNewestLogLeavesNoHole(t *testing.T) {
 		"restorable  2026-12-17T02:00:00Z to 2026-12-17T03:00:00Z",
 		"restorable  2026-12-17T04:00:00Z only (1h ago)",
 	}
-	if diff := cmp.Diff(want, backups.WindowLines(windows, midnight.Add(3*time.Hour), midnight.Add(5*time.Hour))); diff != "" {
+	if diff := cmp.Diff(want,
+		backups.WindowLines(windows, midnight.Add(3*time.Hour), midnight.Add(5*time.Hour))); diff != "" {
 		t.Error(diff)
 	}
 	if holes := backups.Holes(windows, midnight.Add(210*time.Minute)); len(holes) != 2 {
@@ -91,7 +96,11 @@ func TestRestorable_NamesOnlyMomentsThatAllDatabasesReach(t *testing.T) {
 		"restorable to 2026-12-17T00:00:00.078Z (1h ago)":           window(50*ms, 78*ms),
 		"restorable to 2026-12-17T00:00:01Z (1h ago)":               window(900*ms, 1100*ms),
 	} {
-		if got := backups.Restorable(status.Backups{Databases: 2, From: &w.From, Until: &w.Until}, w.Until.Add(time.Hour)); got != want {
+		if got := backups.Restorable(status.Backups{
+			Databases: 2,
+			From:      &w.From,
+			Until:     &w.Until,
+		}, w.Until.Add(time.Hour)); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

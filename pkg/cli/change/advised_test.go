@@ -18,29 +18,59 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 		group          func(*v1alpha1.SQLServerAvailabilityGroup)
 		more, to, says string
 	}{
-		"the Lease is lost": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			silent(0)(g)
-			g.Status.PrimaryReplica = ""
-			g.Status.Authority = nil
-		}, more: "", to: "sales-1", says: "the last primary is not known and may be sales-0"},
-		"another failover is stuck": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.PrimaryReplica = ""
-			g.Status.TargetPrimary = "sales-2"
-			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "failover", From: "sales-0", Target: "sales-2"}
-		}, more: "", to: "sales-1", says: "an unknown number of acknowledged commits"},
-		"the primary is to be kept": {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, more: ", or --to sales-0", to: "sales-0", says: "was promoted manually"},
+		"the Lease is lost": {
+			group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				silent(0)(g)
+				g.Status.PrimaryReplica = ""
+				g.Status.Authority = nil
+			},
+			more: "",
+			to:   "sales-1",
+			says: "the last primary is not known and may be sales-0",
+		},
+		"another failover is stuck": {
+			group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.PrimaryReplica = ""
+				g.Status.TargetPrimary = "sales-2"
+				g.Status.Authority.Operation = &v1alpha1.OperationStatus{
+					ID:     "op",
+					Kind:   "failover",
+					From:   "sales-0",
+					Target: "sales-2",
+				}
+			},
+			more: "",
+			to:   "sales-1",
+			says: "an unknown number of acknowledged commits",
+		},
+		"the primary is to be kept": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			more:  ", or --to sales-0",
+			to:    "sales-0",
+			says:  "was promoted manually",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := sales(c.group)
 			g.Status.Conditions = append(g.Status.Conditions,
-				metav1.Condition{Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Message: advice.For("prod", "sales").ForceFailover("sales-1") + c.more})
+				metav1.Condition{
+					Type:    v1alpha1.ConditionFailoverBlocked,
+					Status:  metav1.ConditionTrue,
+					Message: advice.For("prod", "sales").ForceFailover("sales-1") + c.more,
+				})
 			a := clitest.Start(t)
 			a.Add(t, g)
 			operator(t, a)
-			got := quiet(t, a, "failover", "sales", "--to", c.to, "--allow-data-loss=unlimited", "--yes", "--confirm=sales")
+			got := quiet(
+				t, a, "failover", "sales", "--to", c.to, "--allow-data-loss=unlimited", "--yes", "--confirm=sales",
+			)
 			q, _ := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
-			if got.code != exit.OK || q == nil || !q.AllowDataLoss || q.Target != c.to || !strings.Contains(got.errOut, c.says) {
+			if got.code != exit.OK ||
+				q == nil ||
+				!q.AllowDataLoss ||
+				q.Target != c.to ||
+				!strings.Contains(got.errOut, c.says) {
 				t.Errorf("order %+v, want %q in\n%s", q, c.says, got)
 			}
 		})

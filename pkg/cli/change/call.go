@@ -24,8 +24,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// FieldOwner is the field manager of the plugin's changes. Its name must not begin with kubectl, because Flux reverts the
-// changes of such managers unless Git has them too.
+// FieldOwner is the field manager of the plugin's changes. Its name must not begin with kubectl, because Flux reverts
+// the changes of such managers unless Git has them too.
 const FieldOwner = "mssql-plugin"
 
 // DryRun is the value of --dry-run.
@@ -60,10 +60,13 @@ func (f *Flags) AddTo(cmd *cobra.Command, timeout time.Duration) {
 	fl := cmd.Flags()
 	fl.BoolVarP(&f.Yes, "yes", "y", false, "Skip the confirmation prompt")
 	fl.StringVar(&f.Confirm, "confirm", "", "Name to confirm with, for changes that ask you to type a name")
-	fl.StringVar((*string)(&f.DryRun), "dry-run", "", "Change nothing. client: print the plan and the request; server: also have the API server validate the request")
+	fl.StringVar((*string)(&f.DryRun), "dry-run", "",
+		"Change nothing. client: print the plan and the request; server: also have the API server validate the request")
 	fl.Lookup("dry-run").NoOptDefVal = string(DryRunClient)
-	fl.BoolVar(&f.Wait, "wait", true, "Wait for the result; with --wait=false, return once the operator has accepted the request")
-	fl.DurationVar(&f.Timeout, "timeout", timeout, "Time to wait for the result, 0 for no limit; the operation continues after it")
+	fl.BoolVar(&f.Wait, "wait", true,
+		"Wait for the result; with --wait=false, return once the operator has accepted the request")
+	fl.DurationVar(&f.Timeout, "timeout", timeout,
+		"Time to wait for the result, 0 for no limit; the operation continues after it")
 	fl.StringVar(&f.Reason, "reason", "", "Reason to record with the change")
 	fl.BoolVarP(&f.Quiet, "quiet", "q", false, "Suppress progress output")
 	fl.BoolVarP(&f.Verbose, "verbose", "v", false, "Show every row of the plan")
@@ -74,10 +77,12 @@ func (f *Flags) Validate() error {
 	switch f.DryRun {
 	case DryRunNone, DryRunClient, DryRunServer:
 	default:
-		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server", "--dry-run must be client or server, got %q", f.DryRun)
+		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
+			"--dry-run must be client or server, got %q", f.DryRun)
 	}
 	if f.Timeout < 0 {
-		return exit.Errorf(exit.Usage, "use 0 to wait without a limit", "--timeout must not be negative, got %s", f.Timeout)
+		return exit.Errorf(exit.Usage, "use 0 to wait without a limit",
+			"--timeout must not be negative, got %s", f.Timeout)
 	}
 	return f.Output.Validate()
 }
@@ -89,7 +94,8 @@ type Call struct {
 	Streams *iostreams.IOStreams
 	// Verb is the verb as the user types it, such as "fence on". Name is the name of the group or instance.
 	Verb, Name string
-	// Alone is an extra hint for when the operator does not respond. Only a verb that can work without the operator sets it.
+	// Alone is an extra hint for when the operator does not respond. Only a verb that can work without
+	// the operator sets it.
 	Alone string
 
 	// Namespace, Client and View are set by Load and LoadAny. View is the state that the user is shown.
@@ -196,7 +202,9 @@ func (c *Call) resource() string {
 // explain wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
 func (c *Call) explain(err error, what, verb string) error {
 	if apierrors.IsForbidden(err) {
-		return exit.With(exit.Forbidden, fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: docs/reference/permissions.md", verb, c.resource(), v1alpha1.Group, c.Namespace),
+		return exit.With(exit.Forbidden,
+			fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: "+
+				"docs/reference/permissions.md", verb, c.resource(), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.what(), c.Name, err))
 	}
 	return fmt.Errorf("%s %s %s: %w", what, c.what(), c.Name, err)
@@ -207,7 +215,9 @@ func (c *Call) Replica(name string) error {
 	if slices.Contains(c.Group.ReplicaNames(), name) {
 		return nil
 	}
-	return exit.Errorf(exit.NotFound, "replicas: "+strings.Join(c.Group.ReplicaNames(), ", "), "%s has no replica %s", c.Name, name)
+	return exit.Errorf(
+		exit.NotFound, "replicas: "+strings.Join(c.Group.ReplicaNames(), ", "), "%s has no replica %s", c.Name, name,
+	)
 }
 
 // Patch is PatchServer for a verb that has loaded a group.
@@ -223,9 +233,9 @@ func (c *Call) Annotate(ctx context.Context, what, key, value string) error {
 	})
 }
 
-// PatchServer applies a change to the group or instance with an optimistic lock. After a conflict it retries only if nothing that
-// the user was shown has changed; otherwise it returns a Refused error. what is the action, for error messages. A server-side dry
-// run changes nothing.
+// PatchServer applies a change to the group or instance with an optimistic lock. After a conflict it retries only if
+// nothing that the user was shown has changed; otherwise it returns a Refused error. what is the action, for error
+// messages. A server-side dry run changes nothing.
 func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.View) error) error {
 	seen := c.stored()
 	base := seen.Object()
@@ -241,7 +251,9 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		if c.DryRun == DryRunServer {
 			opts = append(opts, client.DryRunAll)
 		}
-		err := c.Client.Patch(ctx, next.Object(), client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), opts...)
+		err := c.Client.Patch(
+			ctx, next.Object(), client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), opts...,
+		)
 		switch {
 		case err == nil:
 			if !c.Dry() {
@@ -251,7 +263,8 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		case apierrors.IsInvalid(err):
 			return exit.With(exit.Refused, "", fmt.Errorf("the API server rejected the change: %w", err))
 		case ctx.Err() != nil:
-			return exit.Errorf(exit.Interrupted, "run the same command again: it follows the request, or sends it", "interrupted while sending the request; it may or may not have been accepted")
+			return exit.Errorf(exit.Interrupted, "run the same command again: it follows the request, or sends it",
+				"interrupted while sending the request; it may or may not have been accepted")
 		case !apierrors.IsConflict(err):
 			return c.explain(err, what, "patch")
 		}
@@ -340,8 +353,8 @@ func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Res
 	return c.Finish(r, run(ctx, r))
 }
 
-// Finish completes the result and, if -o selects a document, prints it, also after an error. It returns err, joined with any
-// error from printing.
+// Finish completes the result and, if -o selects a document, prints it, also after an error. It returns err, joined
+// with any error from printing.
 func (c *Call) Finish(r *Result, err error) error {
 	r.ExitCode = int(exit.Of(err))
 	if err != nil {
@@ -359,7 +372,8 @@ func (c *Call) Finish(r *Result, err error) error {
 		r.Plan = p.Lines
 	}
 	r.fill(c)
-	if printErr := c.Output.Write(c.Streams.Out, r, false, strings.TrimSuffix(c.resource(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
+	if printErr := c.Output.Write(c.Streams.Out, r, false,
+		strings.TrimSuffix(c.resource(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
 		return errors.Join(err, printErr)
 	}
 	return err

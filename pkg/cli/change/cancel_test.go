@@ -17,10 +17,20 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 	move := order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: "sales-1"})
 	answer := func(kind v1alpha1.RequestKind, result string) func(*v1alpha1.SQLServerAvailabilityGroup) {
 		return func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Kind: string(kind), Result: result, Message: "still to restart: sales-0"}
+			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
+				ID:      "r1",
+				Kind:    string(kind),
+				Result:  result,
+				Message: "still to restart: sales-0",
+			}
 		}
 	}
-	cancelled := map[string]any{"id": "r1", "kind": "restart", "result": v1alpha1.RequestCancelled, "message": "taken back"}
+	cancelled := map[string]any{
+		"id":      "r1",
+		"kind":    "restart",
+		"result":  v1alpha1.RequestCancelled,
+		"message": "taken back",
+	}
 	begun := map[string]any{"id": "r1", "kind": "failover", "result": v1alpha1.RequestRunning}
 	for name, c := range map[string]struct {
 		group []func(*v1alpha1.SQLServerAvailabilityGroup)
@@ -31,16 +41,95 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 		says  string
 		gone  bool
 	}{
-		"a restart that was not begun":     {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: cancelled, args: "cancel r1", code: exit.OK, says: "the operator has not started it", gone: true},
-		"a restart under way":              {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestRunning)}, reply: cancelled, args: "cancel r1", code: exit.OK, says: "the remaining ones are not restarted", gone: true},
-		"a move that was not begun":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move}, reply: nil, args: "cancel r1 --wait=false", code: exit.OK, says: "r1 canceled", gone: true},
-		"a move that begins in the moment": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move}, reply: begun, args: "cancel r1", code: exit.Conflict, says: "has just started the failover", gone: true},
-		"a move under way":                 {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move, answer(v1alpha1.RequestFailover, v1alpha1.RequestRunning)}, reply: nil, args: "cancel r1", code: exit.Refused, says: "cannot cancel r1: the failover has started", gone: false},
-		"an order that is over":            {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestDone)}, reply: nil, args: "cancel r1", code: exit.OK, says: "r1 is already finished: Done", gone: false},
-		"another id":                       {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: nil, args: "cancel r2", code: exit.NotFound, says: "no group or instance in namespace prod has a request r2", gone: false},
-		"no order at all":                  {group: nil, reply: nil, args: "cancel r1", code: exit.NotFound, says: "has a request r1", gone: false},
-		"a trial":                          {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: nil, args: "cancel r1 --dry-run=client", code: exit.OK, says: "", gone: false},
-		"no id":                            {group: nil, reply: nil, args: "cancel", code: exit.Usage, says: "expected 1 argument (request ID), got 0", gone: false},
+		"a restart that was not begun": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart},
+			reply: cancelled,
+			args:  "cancel r1",
+			code:  exit.OK,
+			says:  "the operator has not started it",
+			gone:  true,
+		},
+		"a restart under way": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				restart,
+				answer(v1alpha1.RequestRestart, v1alpha1.RequestRunning),
+			},
+			reply: cancelled,
+			args:  "cancel r1",
+			code:  exit.OK,
+			says:  "the remaining ones are not restarted",
+			gone:  true,
+		},
+		"a move that was not begun": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){move},
+			reply: nil,
+			args:  "cancel r1 --wait=false",
+			code:  exit.OK,
+			says:  "r1 canceled",
+			gone:  true,
+		},
+		"a move that begins in the moment": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){move},
+			reply: begun,
+			args:  "cancel r1",
+			code:  exit.Conflict,
+			says:  "has just started the failover",
+			gone:  true,
+		},
+		"a move under way": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				move,
+				answer(v1alpha1.RequestFailover, v1alpha1.RequestRunning),
+			},
+			reply: nil,
+			args:  "cancel r1",
+			code:  exit.Refused,
+			says:  "cannot cancel r1: the failover has started",
+			gone:  false,
+		},
+		"an order that is over": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				restart,
+				answer(v1alpha1.RequestRestart, v1alpha1.RequestDone),
+			},
+			reply: nil,
+			args:  "cancel r1",
+			code:  exit.OK,
+			says:  "r1 is already finished: Done",
+			gone:  false,
+		},
+		"another id": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart},
+			reply: nil,
+			args:  "cancel r2",
+			code:  exit.NotFound,
+			says:  "no group or instance in namespace prod has a request r2",
+			gone:  false,
+		},
+		"no order at all": {
+			group: nil,
+			reply: nil,
+			args:  "cancel r1",
+			code:  exit.NotFound,
+			says:  "has a request r1",
+			gone:  false,
+		},
+		"a trial": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart},
+			reply: nil,
+			args:  "cancel r1 --dry-run=client",
+			code:  exit.OK,
+			says:  "",
+			gone:  false,
+		},
+		"no id": {
+			group: nil,
+			reply: nil,
+			args:  "cancel",
+			code:  exit.Usage,
+			says:  "expected 1 argument (request ID), got 0",
+			gone:  false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -48,7 +137,8 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 			a.Add(t, sales(c.group...))
 			a.React(func(_ string, u *unstructured.Unstructured) {
 				if _, ordered := u.GetAnnotations()[v1alpha1.AnnotationRequest]; !ordered && c.reply != nil {
-					_ = unstructured.SetNestedMap(u.Object, c.reply, "status", "lastRequest") // a map of JSON can be set
+					// a map of JSON can be set
+					_ = unstructured.SetNestedMap(u.Object, c.reply, "status", "lastRequest")
 				}
 			})
 			had := annotations(a)[v1alpha1.AnnotationRequest] != ""
@@ -67,7 +157,9 @@ func TestAnOrderOfAnInstanceIsTakenBack(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	i := reports()
-	i.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r9", Kind: v1alpha1.RequestRestart}.String()}
+	i.Annotations = map[string]string{
+		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r9", Kind: v1alpha1.RequestRestart}.String(),
+	}
 	a.Add(t, i)
 	if got := quiet(t, a, "cancel", "r9", "--wait=false"); got.code != exit.OK {
 		t.Error(got)
@@ -80,15 +172,25 @@ func TestAnOrderOfAnInstanceIsTakenBack(t *testing.T) {
 func TestAFailoverReplacesARunningBackupAndARestartDoesNot(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(order(v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup}), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-		g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "b1", Kind: string(v1alpha1.RequestBackup), Result: v1alpha1.RequestRunning}
-	}))
-	if got := quiet(t, a, "restart", "sales", "--yes"); got.code != exit.Conflict || !strings.Contains(got.errOut, "a backup of all databases") {
+	a.Add(t, sales(order(v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup}),
+		func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
+				ID:     "b1",
+				Kind:   string(v1alpha1.RequestBackup),
+				Result: v1alpha1.RequestRunning,
+			}
+		}))
+	if got := quiet(t, a, "restart", "sales", "--yes"); got.code != exit.Conflict ||
+		!strings.Contains(got.errOut, "a backup of all databases") {
 		t.Error(got)
 	}
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		if q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); q != nil && q.Kind == v1alpha1.RequestFailover {
-			_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": q.ID, "result": v1alpha1.RequestRunning}, "status", "lastRequest")
+		if q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); q != nil &&
+			q.Kind == v1alpha1.RequestFailover {
+			_ = unstructured.SetNestedMap(u.Object, map[string]any{
+				"id":     q.ID,
+				"result": v1alpha1.RequestRunning,
+			}, "status", "lastRequest")
 		}
 	})
 	got := quiet(t, a, "failover", "sales", "--to", "sales-1", "--yes", "--wait=false")

@@ -32,9 +32,15 @@ func newSites(stage v1alpha1.ClosureStage) *sites {
 	s := &sites{standby: sales(), source: sales()}
 	s.standby.Spec.RestoreFrom = &v1alpha1.ServerRestoreFrom{Server: "sales", Follow: true}
 	s.standby.Status.Restore = &v1alpha1.ServerRestoreStatus{
-		Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonStandby, Archive: "sales-k3v9x2", RestoredTo: "2026-05-06T07:08:09Z", TotalDatabases: 2,
-		Standby: &v1alpha1.StandbyStatus{Source: "east/sales"}, Databases: []v1alpha1.RestoredDatabase{
-			{Name: "idle", State: "Restored", RestoredTo: "2026-05-06T07:00:00Z"}, {Name: "orders", State: "Restored", RestoredTo: "2026-05-06T07:08:09Z"},
+		Phase:          v1alpha1.ServerRestoreRunning,
+		Reason:         v1alpha1.ReasonStandby,
+		Archive:        "sales-k3v9x2",
+		RestoredTo:     "2026-05-06T07:08:09Z",
+		TotalDatabases: 2,
+		Standby:        &v1alpha1.StandbyStatus{Source: "east/sales"},
+		Databases: []v1alpha1.RestoredDatabase{
+			{Name: "idle", State: "Restored", RestoredTo: "2026-05-06T07:00:00Z"},
+			{Name: "orders", State: "Restored", RestoredTo: "2026-05-06T07:08:09Z"},
 		},
 	}
 	s.source.Namespace = "east"
@@ -42,7 +48,13 @@ func newSites(stage v1alpha1.ClosureStage) *sites {
 	s.source.Status.Backup = &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
 	s.source.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{}}
 	if stage != "" {
-		closure := v1alpha1.Closure{ID: "closure-1", Stage: stage, Standby: "prod/sales", StandbyUID: "u1", Since: new(metav1.NewTime(began))}
+		closure := v1alpha1.Closure{
+			ID:         "closure-1",
+			Stage:      stage,
+			Standby:    "prod/sales",
+			StandbyUID: "u1",
+			Since:      new(metav1.NewTime(began)),
+		}
 		s.source.Annotations = map[string]string{v1alpha1.AnnotationClosed: closure.String()}
 	}
 	obeySource(s.source)
@@ -55,7 +67,8 @@ func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
 	if closure == nil {
 		return "reopened"
 	}
-	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse, v1alpha1.ReasonClosedForCutover
+	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse,
+		v1alpha1.ReasonClosedForCutover
 	return string(closure.Stage)
 }
 
@@ -105,41 +118,100 @@ func TestCutover(t *testing.T) {
 		args, waiting, steps, says string
 		code                       exit.Code
 	}{
-		"planned":                 {args: planned, steps: "hold Begun Final HandedOver open", says: "with the last backups of the source"},
+		"planned": {
+			args:  planned,
+			steps: "hold Begun Final HandedOver open",
+			says:  "with the last backups of the source",
+		},
 		"killed after the close":  {stage: v1alpha1.ClosureBegun, args: planned, steps: "hold Final HandedOver open"},
 		"killed before the proof": {stage: v1alpha1.ClosureFinal, args: planned, steps: "hold HandedOver open"},
 		"killed after the proof":  {stage: v1alpha1.ClosureHandedOver, args: planned, steps: "open"},
 		"without the last backups it hands nothing over": {
-			args: planned + " --timeout 1s", waiting: "orders does not have its last backup yet", steps: "hold Begun Final", code: exit.Timeout, says: "reopen sales -n east --context test",
+			args:    planned + " --timeout 1s",
+			waiting: "orders does not have its last backup yet",
+			steps:   "hold Begun Final",
+			code:    exit.Timeout,
+			says:    "reopen sales -n east --context test",
 		},
-		"dry run":                             {args: planned + " --dry-run", says: "straight to a pod"},
-		"an excluded database needs the name": {change: excludeHR, args: planned, code: exit.NotConfirmed, says: "loss all of hr"},
-		"an excluded database":                {change: excludeHR, args: planned + " --confirm sales", steps: "hold Begun Final HandedOver open"},
+		"dry run": {args: planned + " --dry-run", says: "straight to a pod"},
+		"an excluded database needs the name": {
+			change: excludeHR,
+			args:   planned,
+			code:   exit.NotConfirmed,
+			says:   "loss all of hr",
+		},
+		"an excluded database": {
+			change: excludeHR,
+			args:   planned + " --confirm sales",
+			steps:  "hold Begun Final HandedOver open",
+		},
 		"a database that is not followed": {
 			change: func(s *sites) {
 				s.source.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}
 				s.standby.Spec.RestoreFrom.Databases = []string{"orders"}
-			}, args: planned, code: exit.NotConfirmed, says: "loss all of hr:",
+			},
+			args: planned,
+			code: exit.NotConfirmed,
+			says: "loss all of hr:",
 		},
-		"a database that is given up": {args: planned + " --without idle", code: exit.NotConfirmed, says: "loss all of idle"},
+		"a database that is given up": {
+			args: planned + " --without idle",
+			code: exit.NotConfirmed,
+			says: "loss all of idle",
+		},
 		"another archive": {
-			change: func(s *sites) { s.source.Status.Backup.Archive = "sales-other1" }, args: planned, code: exit.Refused, says: "is not the source",
+			change: func(s *sites) { s.source.Status.Backup.Archive = "sales-other1" },
+			args:   planned,
+			code:   exit.Refused,
+			says:   "is not the source",
 		},
 		"a standby that is behind": {
-			change: func(s *sites) { s.standby.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind }, args: planned, code: exit.Refused, says: "not current",
+			change: func(s *sites) { s.standby.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind },
+			args:   planned,
+			code:   exit.Refused,
+			says:   "not current",
 		},
 		"closed for another standby": {
-			stage: v1alpha1.ClosureFinal, change: func(s *sites) { s.standby.UID = "u3" }, args: planned, code: exit.Conflict, says: "another standby",
+			stage:  v1alpha1.ClosureFinal,
+			change: func(s *sites) { s.standby.UID = "u3" },
+			args:   planned,
+			code:   exit.Conflict,
+			says:   "another standby",
 		},
 		"a database that is not restored": {
-			change: func(s *sites) { s.standby.Status.Restore.Databases[0].State = "Restoring" }, args: planned, code: exit.Refused, says: "--without",
+			change: func(s *sites) { s.standby.Status.Restore.Databases[0].State = "Restoring" },
+			args:   planned,
+			code:   exit.Refused,
+			says:   "--without",
 		},
-		"no flag":                    {args: "cutover sales --yes", code: exit.Refused, says: "--allow-data-loss"},
-		"no standby":                 {args: "cutover sales -n east --allow-data-loss", code: exit.Refused, says: "is not a standby"},
-		"data loss needs the name":   {args: "cutover sales --allow-data-loss --yes", code: exit.NotConfirmed, says: "nothing here can stop east/sales"},
-		"data loss":                  {args: "cutover sales --allow-data-loss --confirm sales", steps: "open", says: "idle ("},
-		"reopen before the handover": {stage: v1alpha1.ClosureFinal, args: reopen, steps: "reopened", says: "keeps following"},
-		"reopen after it":            {stage: v1alpha1.ClosureHandedOver, args: reopen, code: exit.NotConfirmed, says: "two writers"},
+		"no flag": {args: "cutover sales --yes", code: exit.Refused, says: "--allow-data-loss"},
+		"no standby": {
+			args: "cutover sales -n east --allow-data-loss",
+			code: exit.Refused,
+			says: "is not a standby",
+		},
+		"data loss needs the name": {
+			args: "cutover sales --allow-data-loss --yes",
+			code: exit.NotConfirmed,
+			says: "nothing here can stop east/sales",
+		},
+		"data loss": {
+			args:  "cutover sales --allow-data-loss --confirm sales",
+			steps: "open",
+			says:  "idle (",
+		},
+		"reopen before the handover": {
+			stage: v1alpha1.ClosureFinal,
+			args:  reopen,
+			steps: "reopened",
+			says:  "keeps following",
+		},
+		"reopen after it": {
+			stage: v1alpha1.ClosureHandedOver,
+			args:  reopen,
+			code:  exit.NotConfirmed,
+			says:  "two writers",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -150,8 +222,11 @@ func TestCutover(t *testing.T) {
 			got := quiet(t, s.start(t, c.waiting), strings.Fields(c.args)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) || !slices.Equal(s.steps, strings.Fields(c.steps)) {
-				t.Errorf("want exit %d, %q and the steps %q; the steps were %q\n%s", c.code, c.says, c.steps, s.steps, got)
+			if got.code != c.code ||
+				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) ||
+				!slices.Equal(s.steps, strings.Fields(c.steps)) {
+				t.Errorf("want exit %d, %q and the steps %q; the steps were %q\n%s",
+					c.code, c.says, c.steps, s.steps, got)
 			}
 		})
 	}
@@ -164,8 +239,11 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 		s.source.Spec.Backup.ExcludedDatabases = []string{excluded}
 		a := s.start(t, "")
 		primary := s.source.Status.PrimaryReplica
-		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
-		if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--dry-run"); !strings.Contains(strings.Join(strings.Fields(got.String()), " "), says) {
+		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
+			`{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
+		if got := quiet(
+			t, a, "cutover", "sales", "--source-context", "test", "--dry-run",
+		); !strings.Contains(strings.Join(strings.Fields(got.String()), " "), says) {
 			t.Errorf("want %q\n%s", says, got)
 		}
 	}
@@ -179,24 +257,57 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 		backups, flags, says string
 		code                 exit.Code
 	}{
-		"offline":                     {backups: `"obstacles":` + offline, flags: "", says: "--source-context test --without idle", code: exit.Refused},
-		"offline, by release 0.3.0":   {backups: `"problems":` + offline, flags: "", says: "--without idle", code: exit.Refused},
-		"offline and given up":        {backups: `"obstacles":` + offline, flags: "--without idle", says: "", code: exit.OK},
-		"offline, not on the standby": {backups: `"obstacles":` + strings.ReplaceAll(offline, "idle", "old"), flags: "", says: "", code: exit.OK},
-		"suspect and given up":        {backups: `"obstacles":` + suspect, flags: "--without idle", says: "excludedDatabases", code: exit.Refused},
-		"the store fails":             {backups: `"obstacles":[{"severity":"Failing","message":"the store is away"}]`, flags: "", says: "the store is away", code: exit.Refused},
-		"not known":                   {backups: `"known":false`, flags: "", says: "not checked", code: exit.OK},
+		"offline": {
+			backups: `"obstacles":` + offline,
+			flags:   "",
+			says:    "--source-context test --without idle",
+			code:    exit.Refused,
+		},
+		"offline, by release 0.3.0": {
+			backups: `"problems":` + offline,
+			flags:   "",
+			says:    "--without idle",
+			code:    exit.Refused,
+		},
+		"offline and given up": {
+			backups: `"obstacles":` + offline,
+			flags:   "--without idle",
+			says:    "",
+			code:    exit.OK,
+		},
+		"offline, not on the standby": {
+			backups: `"obstacles":` + strings.ReplaceAll(offline, "idle", "old"),
+			flags:   "",
+			says:    "",
+			code:    exit.OK,
+		},
+		"suspect and given up": {
+			backups: `"obstacles":` + suspect,
+			flags:   "--without idle",
+			says:    "excludedDatabases",
+			code:    exit.Refused,
+		},
+		"the store fails": {
+			backups: `"obstacles":[{"severity":"Failing","message":"the store is away"}]`,
+			flags:   "",
+			says:    "the store is away",
+			code:    exit.Refused,
+		},
+		"not known": {backups: `"known":false`, flags: "", says: "not checked", code: exit.OK},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newSites("")
 			a := s.start(t, "")
 			primary := s.source.Status.PrimaryReplica
-			a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","backups":{`+c.backups+`}}`)
+			a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
+				`{"replica":"`+primary+`","backups":{`+c.backups+`}}`)
 			got := quiet(t, a, strings.Fields("cutover sales --source-context test --yes --confirm sales "+c.flags)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) || (c.code != exit.OK && len(s.steps) > 0) {
+			if got.code != c.code ||
+				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) ||
+				(c.code != exit.OK && len(s.steps) > 0) {
 				t.Errorf("want exit %d and %q; the steps were %q\n%s", c.code, c.says, s.steps, got)
 			}
 		})
@@ -207,7 +318,8 @@ func TestCutover_NeedsTheOperatorOfTheSource(t *testing.T) {
 	t.Parallel()
 	a := newSites("").start(t, "")
 	a.Add(t, notRenewed(manifests.DefaultNamespace, manifests.Name, time.Minute))
-	if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--yes"); got.code != exit.Refused || !strings.Contains(got.errOut, "heartbeat") {
+	if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--yes"); got.code != exit.Refused ||
+		!strings.Contains(got.errOut, "heartbeat") {
 		t.Error(got)
 	}
 }
@@ -217,7 +329,9 @@ func TestCutover_FindsAnOperatorInAnotherNamespace(t *testing.T) {
 	for silent, want := range map[string]exit.Code{manifests.DefaultNamespace: exit.OK, "operators": exit.Refused} {
 		a := newSites("").start(t, "")
 		a.Add(t, notRenewed(silent, manifests.Name, time.Minute), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "operators", Name: manifests.Name, Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+			Namespace: "operators",
+			Name:      manifests.Name,
+			Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
 		}})
 		if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--dry-run"); got.code != want {
 			t.Errorf("an old Lease in %s: %s", silent, got)

@@ -11,7 +11,9 @@ import (
 // AddOutage adds what SQL Server has to redo and roll back after an immediate switchover to one of the targets.
 func (c *Call) AddOutage(ctx context.Context, p *Plan, targets ...string) {
 	if c.addEstimate(ctx, p, targets).Long() {
-		p.Add("risk", "a database is closed during its redo, and rows are locked during a rollback; once the target is the primary, maxSwitchoverDelaySeconds does not limit that. If you can, wait")
+		p.Add("risk",
+			"a database is closed during its redo, and rows are locked during a rollback; "+
+				"once the target is the primary, maxSwitchoverDelaySeconds does not limit that. If you can, wait")
 	}
 }
 

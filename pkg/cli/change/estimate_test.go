@@ -23,9 +23,16 @@ func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 	s.Authority.Holder = "sales-2"
 	s.Elected = "sales-1"
 	a.Add(t, g)
-	a.Add(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"}})
-	a.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport,
-		`{"replica":"sales-2","copies":[{"replica":"sales-1","redoQueueBytes":2097152000},{"replica":"sales-0","redoQueueBytes":2097152000}]}`)
+	a.Add(t, &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"},
+	})
+	a.Page(
+		"sales-2",
+		v1alpha1.PortProbes,
+		managerapi.PathReport,
+		`{"replica":"sales-2","copies":[{"replica":"sales-1","redoQueueBytes":2097152000},{"replica":"sales-0","redoQueueBytes":2097152000}]}`,
+	)
 	const now, later = "If you can, wait", "waits for a shorter outage"
 	for args, want := range map[string]struct{ target, when string }{
 		"failover sales":            {target: "sales-1", when: now},

@@ -20,8 +20,8 @@ func FindFence(list []v1alpha1.FencedReplica, replica string) *v1alpha1.FencedRe
 	return nil
 }
 
-// WriteFences stores the list in the annotation of a group or an instance, in memory only. It preserves fields that later
-// releases have written.
+// WriteFences stores the list in the annotation of a group or an instance, in memory only. It preserves fields that
+// later releases have written.
 func WriteFences(x client.Object, list []v1alpha1.FencedReplica) error {
 	m := x.GetAnnotations()
 	if m == nil {

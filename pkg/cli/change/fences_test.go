@@ -11,7 +11,10 @@ import (
 func TestWriteKeepsWhatLaterReleasesSay(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Annotations = map[string]string{"other": "x", v1alpha1.AnnotationFenced: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"}]`}
+	g.Annotations = map[string]string{
+		"other":                   "x",
+		v1alpha1.AnnotationFenced: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"}]`,
+	}
 	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		t.Fatal(err)
@@ -20,11 +23,16 @@ func TestWriteKeepsWhatLaterReleasesSay(t *testing.T) {
 		list []v1alpha1.FencedReplica
 		want string
 	}{
-		{list: append(list, v1alpha1.FencedReplica{Replica: "c"}), want: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`},
+		{
+			list: append(list, v1alpha1.FencedReplica{Replica: "c"}),
+			want: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`,
+		},
 		{list: list[1:], want: `[{"replica":"b","until":"night"}]`},
 		{list: nil, want: ""},
 	} {
-		if err := change.WriteFences(g, step.list); err != nil || g.Annotations[v1alpha1.AnnotationFenced] != step.want || g.Annotations["other"] != "x" {
+		if err := change.WriteFences(g, step.list); err != nil ||
+			g.Annotations[v1alpha1.AnnotationFenced] != step.want ||
+			g.Annotations["other"] != "x" {
 			t.Errorf("annotations %v, %v, want %s", g.Annotations, err, step.want)
 		}
 	}

@@ -33,7 +33,12 @@ type Trail struct {
 
 // Trail starts showing progress, and records the completed steps in r. The caller must call Stop.
 func (c *Call) Trail(r *Result) *Trail {
-	return &Trail{call: c, report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet), result: r, told: map[string]bool{}}
+	return &Trail{
+		call:   c,
+		report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
+		result: r,
+		told:   map[string]bool{},
+	}
 }
 
 // Stop removes the spinner.
@@ -81,8 +86,8 @@ func (t *Trail) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
 // Look inspects the current group. It returns true when the change is complete, or an error to stop waiting.
 type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 
-// FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout and Ctrl-C
-// stop the polling, but never the operation in the cluster.
+// FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout
+// and Ctrl-C stop the polling, but never the operation in the cluster.
 func (c *Call) FollowServer(ctx context.Context, t *Trail, look func(server.View) (bool, error)) error {
 	return follow(ctx, c, t, c.Meta().UID, c.read, func(o client.Object) (bool, error) {
 		s := server.Of(o)
@@ -97,11 +102,22 @@ func (c *Call) Follow(ctx context.Context, t *Trail, look Look) error {
 }
 
 // FollowInstance is Follow for an instance.
-func (c *Call) FollowInstance(ctx context.Context, t *Trail, look func(*v1alpha1.SQLServerInstance) (bool, error)) error {
+func (c *Call) FollowInstance(
+	ctx context.Context,
+	t *Trail,
+	look func(*v1alpha1.SQLServerInstance) (bool, error),
+) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Instance) })
 }
 
-func follow[T client.Object](ctx context.Context, c *Call, t *Trail, uid types.UID, read func(context.Context) (T, error), look func(T) (bool, error)) error {
+func follow[T client.Object](
+	ctx context.Context,
+	c *Call,
+	t *Trail,
+	uid types.UID,
+	read func(context.Context) (T, error),
+	look func(T) (bool, error),
+) error {
 	ctx, cancel := c.Limit(ctx)
 	defer cancel()
 	ticker := c.Factory.Clock().NewTicker(pollInterval)
@@ -141,8 +157,8 @@ func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) 
 
 var errTimeout = errors.New("timeout")
 
-// Detached returns the error for a watch that stopped before the operation completed, and marks the result as running. ctx
-// must come from Limit, so that a timeout can be told from Ctrl-C.
+// Detached returns the error for a watch that stopped before the operation completed, and marks the result as running.
+// ctx must come from Limit, so that a timeout can be told from Ctrl-C.
 func (c *Call) Detached(ctx context.Context, t *Trail) error {
 	t.result.Result = ResultRunning
 	hint := c.onward(t)

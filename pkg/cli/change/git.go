@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
 )
 
-// PlanSpec adds to a plan which tool manages an object, what it does to the change from seen to want, and that change for Git.
+// PlanSpec adds to a plan which tool manages an object, what it does to the change from seen to want, and
+// that change for Git.
 // A verb must call it before it asks: Patch, PatchServer and PatchObject change no spec without it.
 func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
 	c.planned = append(c.planned, identity(seen))
@@ -43,14 +44,18 @@ func (c *Call) note(p *Plan, n *gitops.Notice) {
 	}
 }
 
-// checkPlanned refuses a change of a spec that no plan has shown, so that the first test of a new verb finds the omission.
+// checkPlanned refuses a change of a spec that no plan has shown, so that the first test of a new verb
+// finds the omission.
 func (c *Call) checkPlanned(seen, want client.Object) error {
 	if slices.Contains(c.planned, identity(seen)) {
 		return nil
 	}
 	patch, err := gitops.SpecPatch(seen, want)
 	if patch != nil {
-		return fmt.Errorf("cannot change the spec of %s: the plan of %s does not have this change, which is a bug in the plugin", seen.GetName(), c.Verb)
+		return fmt.Errorf(
+			"cannot change the spec of %s: the plan of %s does not have this change, which is a bug in the plugin",
+			seen.GetName(), c.Verb,
+		)
 	}
 	return err
 }

@@ -22,11 +22,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// inGit starts an API server with a group, an instance, a login and two databases. With labels, a tool manages them all.
+// inGit starts an API server with a group, an instance, a login and two databases. With labels, a tool
+// manages them all.
 func inGit(t *testing.T, labels map[string]string) *clitest.API {
 	t.Helper()
 	meta := func(kind, name string) (metav1.TypeMeta, metav1.ObjectMeta) {
-		return metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind}, metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
+		return metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind},
+			metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
 	}
 	g := sales()
 	i := &v1alpha1.SQLServerInstance{}
@@ -62,27 +64,87 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 		action       gitops.Action
 		yaml         string
 	}{
-		{args: "resize sales --storage 20Gi", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "spec: storage: dataVolumeSize: 20Gi"},
-		{args: "resize solo --memory 4Gi", object: "SQLServerInstance/solo", action: gitops.Patch, yaml: "limits: memory: 4Gi"},
-		{args: "scale sales --replicas 4 --async", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "- availabilityMode: AsynchronousCommit"},
-		{args: "backup configure sales --backup-mode DiscardLog", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "mode: DiscardLog"},
-		{args: "backup configure solo --backup-mode DiscardLog", object: "SQLServerInstance/solo", action: gitops.Patch, yaml: "mode: DiscardLog"},
-		{args: "database import sales --source a --source-url s3://sql/a -d crm", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "sources: - name: a"},
-		{args: "database init sales shop --again --init " + script, object: "SQLServerDatabase/shop", action: gitops.Patch, yaml: "name: shop-init-1"},
-		{args: "database add sales crm", object: "SQLServerDatabase/crm", action: gitops.Create, yaml: "serverRef: name: sales"},
-		{args: "database cancel sales old", object: "SQLServerDatabase/old", action: gitops.Delete, yaml: "Remove it from Git"},
-		{args: "login add sales web --database shop --role db_owner", object: "SQLServerLogin/web", action: gitops.Patch, yaml: "roles: - db_owner"},
-		{args: "login add sales app", object: "SQLServerLogin/app", action: gitops.Create, yaml: "kind: SQLServerLogin"},
+		{
+			args:   "resize sales --storage 20Gi",
+			object: "SQLServerAvailabilityGroup/sales",
+			action: gitops.Patch,
+			yaml:   "spec: storage: dataVolumeSize: 20Gi",
+		},
+		{
+			args:   "resize solo --memory 4Gi",
+			object: "SQLServerInstance/solo",
+			action: gitops.Patch,
+			yaml:   "limits: memory: 4Gi",
+		},
+		{
+			args:   "scale sales --replicas 4 --async",
+			object: "SQLServerAvailabilityGroup/sales",
+			action: gitops.Patch,
+			yaml:   "- availabilityMode: AsynchronousCommit",
+		},
+		{
+			args:   "backup configure sales --backup-mode DiscardLog",
+			object: "SQLServerAvailabilityGroup/sales",
+			action: gitops.Patch,
+			yaml:   "mode: DiscardLog",
+		},
+		{
+			args:   "backup configure solo --backup-mode DiscardLog",
+			object: "SQLServerInstance/solo",
+			action: gitops.Patch,
+			yaml:   "mode: DiscardLog",
+		},
+		{
+			args:   "database import sales --source a --source-url s3://sql/a -d crm",
+			object: "SQLServerAvailabilityGroup/sales",
+			action: gitops.Patch,
+			yaml:   "sources: - name: a",
+		},
+		{
+			args:   "database init sales shop --again --init " + script,
+			object: "SQLServerDatabase/shop",
+			action: gitops.Patch,
+			yaml:   "name: shop-init-1",
+		},
+		{
+			args:   "database add sales crm",
+			object: "SQLServerDatabase/crm",
+			action: gitops.Create,
+			yaml:   "serverRef: name: sales",
+		},
+		{
+			args:   "database cancel sales old",
+			object: "SQLServerDatabase/old",
+			action: gitops.Delete,
+			yaml:   "Remove it from Git",
+		},
+		{
+			args:   "login add sales web --database shop --role db_owner",
+			object: "SQLServerLogin/web",
+			action: gitops.Patch,
+			yaml:   "roles: - db_owner",
+		},
+		{
+			args:   "login add sales app",
+			object: "SQLServerLogin/app",
+			action: gitops.Create,
+			yaml:   "kind: SQLServerLogin",
+		},
 	} {
 		args := strings.Fields(c.args + " --dry-run=server")
 		got := quiet(t, owned, args...)
-		if text := strings.Join(strings.Fields(got.out), " "); got.code != exit.OK || !strings.Contains(text, "owner Argo CD (Application shop) manages") || !strings.Contains(text, c.yaml) {
+		if text := strings.Join(strings.Fields(got.out), " "); got.code != exit.OK ||
+			!strings.Contains(text, "owner Argo CD (Application shop) manages") ||
+			!strings.Contains(text, c.yaml) {
 			t.Errorf("%s: want %q\n%s", c.args, c.yaml, got)
 		}
 		got = quiet(t, owned, append(args, "-o", "json")...)
 		var r change.Result
-		if err := json.Unmarshal([]byte(got.out), &r); err != nil || len(r.Git) != 1 || r.Git[0].Action != c.action ||
-			r.Git[0].Manifest.Kind+"/"+r.Git[0].Manifest.Metadata.Name != c.object || !strings.Contains(got.out, `"label": "owner"`) {
+		if err := json.Unmarshal([]byte(got.out), &r); err != nil ||
+			len(r.Git) != 1 ||
+			r.Git[0].Action != c.action ||
+			r.Git[0].Manifest.Kind+"/"+r.Git[0].Manifest.Metadata.Name != c.object ||
+			!strings.Contains(got.out, `"label": "owner"`) {
 			t.Errorf("%s: %v\n%s", c.args, err, got)
 		}
 		if got := quiet(t, free, append(args, "-o", "json")...); !strings.Contains(got.out, `"git": []`) {
@@ -95,10 +157,15 @@ func TestTheOwnerIsNamedBeforeTheQuestion_AndDespiteQuiet(t *testing.T) {
 	t.Parallel()
 	a := inGit(t, map[string]string{"app.kubernetes.io/managed-by": "Helm"})
 	got := terminal{in: strings.NewReader("n\n"), tty: true}.run(t, a, "scale", "sales", "--replicas", "4")
-	if before, _, asked := strings.Cut(got.errOut, "Proceed?"); !asked || !strings.Contains(before, "Helm manages sales") || !strings.Contains(before, "    replicas:\n") || len(a.Writes()) > 0 {
+	if before, _, asked := strings.Cut(got.errOut, "Proceed?"); !asked ||
+		!strings.Contains(before, "Helm manages sales") ||
+		!strings.Contains(before, "    replicas:\n") ||
+		len(a.Writes()) > 0 {
 		t.Error(got)
 	}
-	if got := quiet(t, a, "login", "add", "sales", "web", "--database", "shop", "--quiet", "--timeout=1ms"); !strings.Contains(got.errOut, "Helm manages web") {
+	if got := quiet(
+		t, a, "login", "add", "sales", "web", "--database", "shop", "--quiet", "--timeout=1ms",
+	); !strings.Contains(got.errOut, "Helm manages web") {
 		t.Error(got)
 	}
 }
@@ -128,14 +195,21 @@ func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 	instance.Client = direct
 	instance.Instance = &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
 	seen := &v1alpha1.SQLServerLogin{}
-	if err := errors.Join(group.Load(t.Context()), direct.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "web"}, seen)); err != nil {
+	if err := errors.Join(group.Load(t.Context()),
+		direct.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "web"}, seen)); err != nil {
 		t.Fatal(err)
 	}
 	want := seen.DeepCopy()
 	want.Spec.Connection.Database = "shop"
 	for _, err := range []error{
-		group.Patch(t.Context(), "change", func(g *v1alpha1.SQLServerAvailabilityGroup) error { g.Spec.Timezone = "UTC"; return nil }),
-		instance.PatchServer(t.Context(), "change", func(s server.View) error { s.Instance.Spec.Timezone = "UTC"; return nil }),
+		group.Patch(t.Context(), "change", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
+			g.Spec.Timezone = "UTC"
+			return nil
+		}),
+		instance.PatchServer(t.Context(), "change", func(s server.View) error {
+			s.Instance.Spec.Timezone = "UTC"
+			return nil
+		}),
 		group.PatchObject(t.Context(), want, seen),
 	} {
 		if err == nil || !strings.Contains(err.Error(), "does not have this change") || len(a.Writes()) > 0 {
@@ -162,7 +236,8 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 			continue
 		}
 		if found++; others[file] == "" {
-			t.Errorf("%s changes an object with the client: use PlanSpec, and Patch, PatchServer or PatchObject of change.Call", file)
+			t.Errorf("%s changes an object with the client: use PlanSpec, and Patch, PatchServer or PatchObject "+
+				"of change.Call", file)
 		}
 	}
 	if found < len(others) {

@@ -46,12 +46,21 @@ func instanceOperator(t *testing.T, a *clitest.API) {
 		if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil {
 			i.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestDone}
 		}
-		meta.SetStatusCondition(&i.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionAvailable, Reason: "Test",
-			Status: map[bool]metav1.ConditionStatus{true: metav1.ConditionFalse, false: metav1.ConditionTrue}[i.Annotations[v1alpha1.AnnotationFenced] != ""]})
+		meta.SetStatusCondition(&i.Status.Conditions, metav1.Condition{
+			Type:   v1alpha1.ConditionAvailable,
+			Reason: "Test",
+			Status: map[bool]metav1.ConditionStatus{
+				true:  metav1.ConditionFalse,
+				false: metav1.ConditionTrue,
+			}[i.Annotations[v1alpha1.AnnotationFenced] != ""],
+		})
 		if _, held := v1alpha1.Paused(i.Annotations); held {
 			i.Status.Phase = v1alpha1.PhasePaused
 		}
-		i.Status.Volume = &v1alpha1.VolumeStatus{Requested: i.Spec.Storage.DataVolumeSize.String(), Capacity: i.Spec.Storage.DataVolumeSize.String()}
+		i.Status.Volume = &v1alpha1.VolumeStatus{
+			Requested: i.Spec.Storage.DataVolumeSize.String(),
+			Capacity:  i.Spec.Storage.DataVolumeSize.String(),
+		}
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&i)
 		if err != nil {
 			t.Error(err)
@@ -68,20 +77,64 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		"restart, not asked":         {args: "restart reports", code: exit.NotConfirmed, says: "there is no other replica"},
-		"restart":                    {args: "restart reports --yes", code: exit.OK, says: "reports-0 restarted"},
-		"restart, its server named":  {args: "restart reports reports-0 --yes", code: exit.OK, says: "reports-0 restarted"},
-		"restart of another server":  {args: "restart reports reports-1 --yes", code: exit.NotFound, says: "its only server is reports-0"},
-		"larger volume":              {args: "resize reports --storage 20Gi --yes", code: exit.OK, says: "the data volume grows from 10Gi to 20Gi"},
-		"smaller volume":             {args: "resize reports --storage 2Gi --yes", code: exit.Refused, says: "cannot make a volume smaller"},
-		"memory that the spec fixes": {args: "resize reports --memory 4Gi --yes", code: exit.OK, says: "uses up to 1500 MB, as set in spec.mssqlConf"},
-		"so already":                 {args: "resize reports --storage 10Gi", code: exit.OK, says: "already has these resources"},
-		"fence, not asked":           {args: "fence on reports reports-0", code: exit.NotConfirmed, says: "no client can connect"},
-		"fence":                      {args: "fence on reports reports-0 --yes", code: exit.OK, says: "reports-0 fenced: SQL Server is stopped"},
-		"fence of another server":    {args: "fence on reports reports-1 --yes", code: exit.NotFound, says: "its only server is reports-0"},
-		"no fence":                   {args: "fence off reports reports-0", code: exit.OK, says: "not fenced"},
-		"pause":                      {args: "pause reports --reason disk", code: exit.OK, says: "reports paused"},
-		"no such name":               {args: "resize other --storage 20Gi --yes", code: exit.NotFound, says: "no availability group or instance other"},
+		"restart, not asked": {
+			args: "restart reports",
+			code: exit.NotConfirmed,
+			says: "there is no other replica",
+		},
+		"restart": {args: "restart reports --yes", code: exit.OK, says: "reports-0 restarted"},
+		"restart, its server named": {
+			args: "restart reports reports-0 --yes",
+			code: exit.OK,
+			says: "reports-0 restarted",
+		},
+		"restart of another server": {
+			args: "restart reports reports-1 --yes",
+			code: exit.NotFound,
+			says: "its only server is reports-0",
+		},
+		"larger volume": {
+			args: "resize reports --storage 20Gi --yes",
+			code: exit.OK,
+			says: "the data volume grows from 10Gi to 20Gi",
+		},
+		"smaller volume": {
+			args: "resize reports --storage 2Gi --yes",
+			code: exit.Refused,
+			says: "cannot make a volume smaller",
+		},
+		"memory that the spec fixes": {
+			args: "resize reports --memory 4Gi --yes",
+			code: exit.OK,
+			says: "uses up to 1500 MB, as set in spec.mssqlConf",
+		},
+		"so already": {
+			args: "resize reports --storage 10Gi",
+			code: exit.OK,
+			says: "already has these resources",
+		},
+		"fence, not asked": {
+			args: "fence on reports reports-0",
+			code: exit.NotConfirmed,
+			says: "no client can connect",
+		},
+		"fence": {
+			args: "fence on reports reports-0 --yes",
+			code: exit.OK,
+			says: "reports-0 fenced: SQL Server is stopped",
+		},
+		"fence of another server": {
+			args: "fence on reports reports-1 --yes",
+			code: exit.NotFound,
+			says: "its only server is reports-0",
+		},
+		"no fence": {args: "fence off reports reports-0", code: exit.OK, says: "not fenced"},
+		"pause":    {args: "pause reports --reason disk", code: exit.OK, says: "reports paused"},
+		"no such name": {
+			args: "resize other --storage 20Gi --yes",
+			code: exit.NotFound,
+			says: "no availability group or instance other",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -89,10 +142,15 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 			a.Add(t, reports())
 			instanceOperator(t, a)
 			got := quiet(t, a, strings.Fields(c.args)...)
-			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), strings.Join(strings.Fields(c.says), " ")) {
+			if got.code != c.code ||
+				!strings.Contains(
+					strings.Join(strings.Fields(got.errOut), " "), strings.Join(strings.Fields(c.says), " "),
+				) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
-			if wrote := len(a.Writes()) > 0; wrote != (c.code == exit.OK && name != "so already" && name != "no fence") {
+			if wrote := len(a.Writes()) > 0; wrote != (c.code == exit.OK &&
+				name != "so already" &&
+				name != "no fence") {
 				t.Errorf("writes: %v", a.Writes())
 			}
 		})

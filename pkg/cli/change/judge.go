@@ -18,9 +18,11 @@ type Without struct {
 	Successors []string
 	// LastCandidate is true if no replica could take over from the primary once this one is gone.
 	LastCandidate bool
-	// Synchronized is the number of synchronized secondaries that would remain. K is the number that each commit waits for.
+	// Synchronized is the number of synchronized secondaries that would remain. K is the number that each
+	// commit waits for.
 	Synchronized, K int
-	// Voters is the number of replicas that vote on configuration changes. Left is the number of them that would remain.
+	// Voters is the number of replicas that vote on configuration changes. Left is the number of them
+	// that would remain.
 	Voters, Left int
 	// Required is true if the operator never lowers K.
 	Required bool
@@ -33,9 +35,10 @@ type Without struct {
 // Judge computes the effect of taking one replica out of the group.
 func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 	w := Without{
-		Headless:   g.Status.PrimaryReplica == "",
-		Primary:    g.Status.PrimaryReplica == replica,
-		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
+		Headless: g.Status.PrimaryReplica == "",
+		Primary:  g.Status.PrimaryReplica == replica,
+		Required: g.Spec.Durability == v1alpha1.DurabilityRequired ||
+			g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
 		RelaxAfter: g.Spec.RelaxAfterSeconds,
 		Leaving:    leaving(g, replica),
 	}
@@ -76,8 +79,9 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 	return w
 }
 
-// leaving returns the secondaries that a scale-down can remove at any moment. It returns none if the removal may need the change of
-// this replica to go on: the replica leaves too, is behind, or is the primary while the removal is blocked.
+// leaving returns the secondaries that a scale-down can remove at any moment. It returns none if the
+// removal may need the change of this replica to go on: the replica leaves too, is behind, or is the
+// primary while the removal is blocked.
 func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
 	all := g.ReplicaNames()
 	primary := g.Status.PrimaryReplica
@@ -94,7 +98,8 @@ func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []st
 	return names
 }
 
-// InStep reports whether the replica has caught up as far as its mode requires. SynchronizationState alone does not tell:
+// InStep reports whether the replica has caught up as far as its mode requires. SynchronizationState
+// alone does not tell:
 // it leaves out a database that the replica does not have yet. The databases in the status are those that are behind.
 func InStep(r *v1alpha1.ReplicaStatus) bool {
 	switch {
@@ -127,23 +132,27 @@ func (w Without) Describe() string {
 	if !w.Stalls() {
 		return ""
 	}
-	text := fmt.Sprintf("commits wait for %d synchronized %s, and only %d would remain", w.K, humanize.Plural(w.K, "secondary", "secondaries"), max(w.Synchronized, 0))
+	text := fmt.Sprintf("commits wait for %d synchronized %s, and only %d would remain",
+		w.K, humanize.Plural(w.K, "secondary", "secondaries"), max(w.Synchronized, 0))
 	if len(w.Leaving) > 0 {
 		text += " after the removal of " + strings.Join(w.Leaving, ", ")
 	}
 	if w.Required {
 		return text + ": with durability Required, writes stop until enough are back"
 	}
-	return fmt.Sprintf("%s: writes wait up to %s, until the operator lowers that number", text, humanize.Seconds(int64(w.RelaxAfter)))
+	return fmt.Sprintf("%s: writes wait up to %s, until the operator lowers that number",
+		text, humanize.Seconds(int64(w.RelaxAfter)))
 }
 
-// Order returns the replicas in the order of a rolling restart: the secondaries by descending ordinal, then the primary.
+// Order returns the replicas in the order of a rolling restart: the secondaries by descending ordinal,
+// then the primary.
 func Order(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	names := g.ReplicaNames()
 	var out []string
 	for _, asynchronous := range []bool{true, false} {
 		for i, r := range slices.Backward(g.Replicas()) {
-			if names[i] != g.Status.PrimaryReplica && (r.AvailabilityMode == v1alpha1.AsynchronousCommit) == asynchronous {
+			if names[i] != g.Status.PrimaryReplica &&
+				(r.AvailabilityMode == v1alpha1.AsynchronousCommit) == asynchronous {
 				out = append(out, names[i])
 			}
 		}
@@ -167,14 +176,15 @@ func OrderText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return strings.Join(order[:last], ", then ") + ", then a switchover, then " + order[last]
 }
 
-// AddFailoverGap says that a failover needs a synchronous secondary that restarts. It does unless every commit waits for two
-// secondaries. A primary that hands over before it restarts is such a secondary too.
+// AddFailoverGap says that a failover needs a synchronous secondary that restarts. It does unless every commit waits
+// for two secondaries. A primary that hands over before it restarts is such a secondary too.
 func AddFailoverGap(p *Plan, g *v1alpha1.SQLServerAvailabilityGroup, restarts []string) {
 	rule := g.Status.CommitRule
 	needed := func(name string) bool {
 		return slices.Contains(rule.Set, name) && (name != g.Status.PrimaryReplica || g.RestartsInPlace(name) == "")
 	}
 	if rule != nil && len(rule.Set) > 1 && rule.K < 2 && slices.ContainsFunc(restarts, needed) {
-		p.Add("failover", "if the primary fails while a synchronous secondary restarts, writes can stop until one of them is back")
+		p.Add("failover",
+			"if the primary fails while a synchronous secondary restarts, writes can stop until one of them is back")
 	}
 }

@@ -18,17 +18,69 @@ func TestInStep_NeedsEveryDatabase(t *testing.T) {
 		databases []v1alpha1.ReplicaDatabaseStatus
 		want      bool
 	}{
-		"a group without databases":           {mode: v1alpha1.SynchronousCommit, worst: "", databases: nil, want: true},
-		"every database":                      {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZED", databases: nil, want: true},
-		"behind":                              {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZING", databases: behind("SYNCHRONIZING"), want: false},
-		"its only database is being seeded":   {mode: v1alpha1.SynchronousCommit, worst: "", databases: behind(""), want: false},
-		"one of its databases is seeded":      {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZED", databases: behind(""), want: false},
-		"asynchronous":                        {mode: v1alpha1.AsynchronousCommit, worst: "SYNCHRONIZING", databases: nil, want: true},
-		"asynchronous, and being seeded":      {mode: v1alpha1.AsynchronousCommit, worst: "SYNCHRONIZING", databases: behind(""), want: false},
-		"asynchronous, and does not go on":    {mode: v1alpha1.AsynchronousCommit, worst: "NOT SYNCHRONIZING", databases: behind("NOT SYNCHRONIZING"), want: false},
-		"a witness, which never has any data": {mode: v1alpha1.ConfigurationOnly, worst: "", databases: nil, want: true},
+		"a group without databases": {
+			mode:      v1alpha1.SynchronousCommit,
+			worst:     "",
+			databases: nil,
+			want:      true,
+		},
+		"every database": {
+			mode:      v1alpha1.SynchronousCommit,
+			worst:     "SYNCHRONIZED",
+			databases: nil,
+			want:      true,
+		},
+		"behind": {
+			mode:      v1alpha1.SynchronousCommit,
+			worst:     "SYNCHRONIZING",
+			databases: behind("SYNCHRONIZING"),
+			want:      false,
+		},
+		"its only database is being seeded": {
+			mode:      v1alpha1.SynchronousCommit,
+			worst:     "",
+			databases: behind(""),
+			want:      false,
+		},
+		"one of its databases is seeded": {
+			mode:      v1alpha1.SynchronousCommit,
+			worst:     "SYNCHRONIZED",
+			databases: behind(""),
+			want:      false,
+		},
+		"asynchronous": {
+			mode:      v1alpha1.AsynchronousCommit,
+			worst:     "SYNCHRONIZING",
+			databases: nil,
+			want:      true,
+		},
+		"asynchronous, and being seeded": {
+			mode:      v1alpha1.AsynchronousCommit,
+			worst:     "SYNCHRONIZING",
+			databases: behind(""),
+			want:      false,
+		},
+		"asynchronous, and does not go on": {
+			mode:      v1alpha1.AsynchronousCommit,
+			worst:     "NOT SYNCHRONIZING",
+			databases: behind("NOT SYNCHRONIZING"),
+			want:      false,
+		},
+		"a witness, which never has any data": {
+			mode:      v1alpha1.ConfigurationOnly,
+			worst:     "",
+			databases: nil,
+			want:      true,
+		},
 	} {
-		r := v1alpha1.ReplicaStatus{Role: "SECONDARY", Ready: true, Connected: true, AvailabilityMode: c.mode, SynchronizationState: c.worst, Databases: c.databases}
+		r := v1alpha1.ReplicaStatus{
+			Role:                 "SECONDARY",
+			Ready:                true,
+			Connected:            true,
+			AvailabilityMode:     c.mode,
+			SynchronizationState: c.worst,
+			Databases:            c.databases,
+		}
 		if got := change.InStep(&r); got != c.want {
 			t.Errorf("%s: in step %t, want %t", name, got, c.want)
 		}

@@ -16,25 +16,46 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 // untidy has something of everything that a switchover leaves behind.
 func untidy(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{
-		{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly, Replicas: []string{"sales-0"}}, {Name: "new", Reason: v1alpha1.ReasonJoining},
-		{Name: "old", Reason: v1alpha1.ReasonStranded, Replicas: []string{"sales-2"}}, {Name: "gone", Reason: v1alpha1.ReasonDropped},
+		{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly, Replicas: []string{"sales-0"}},
+		{Name: "new", Reason: v1alpha1.ReasonJoining},
+		{Name: "old", Reason: v1alpha1.ReasonStranded, Replicas: []string{"sales-2"}},
+		{Name: "gone", Reason: v1alpha1.ReasonDropped},
 	}
-	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Message: "login web differs"})
-	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionEncryptionKeysInSync, Status: metav1.ConditionFalse, Message: "the master key does not open"})
+	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
+		Type:    v1alpha1.ConditionServerObjectsInSync,
+		Status:  metav1.ConditionFalse,
+		Message: "login web differs",
+	})
+	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
+		Type:    v1alpha1.ConditionEncryptionKeysInSync,
+		Status:  metav1.ConditionFalse,
+		Message: "the master key does not open",
+	})
 	g.Status.RunningJobs = &v1alpha1.RunningJobs{Replica: "sales-0", Names: []string{"nightly"}}
 }
 
 func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T) {
 	t.Parallel()
 	for args, moves := range map[string]bool{
-		"failover sales": true, "failover sales --to sales-1 --allow-data-loss": true, "restart sales": true, "restart sales sales-0": true,
-		"resize sales --memory 4Gi": true, "fence on sales sales-0": true,
-		"restart sales sales-1": false, "fence on sales sales-1": false, "resize sales --storage 20Gi": false,
+		"failover sales": true,
+		"failover sales --to sales-1 --allow-data-loss": true,
+		"restart sales":               true,
+		"restart sales sales-0":       true,
+		"resize sales --memory 4Gi":   true,
+		"fence on sales sales-0":      true,
+		"restart sales sales-1":       false,
+		"fence on sales sales-1":      false,
+		"resize sales --storage 20Gi": false,
 	} {
 		a := clitest.Start(t)
 		a.Add(t, sales(untidy))
 		got := quiet(t, a, append(strings.Fields(args), "--dry-run")...)
-		for _, want := range []string{"databases that stay on sales-0: crm; add them first", "login web differs", "master key does not open", "nightly"} {
+		for _, want := range []string{
+			"databases that stay on sales-0: crm; add them first",
+			"login web differs",
+			"master key does not open",
+			"nightly",
+		} {
 			if strings.Contains(oneLine(got.out), want) != moves {
 				t.Errorf("%s: says %q: %t\n%s", args, want, !moves, got)
 			}
@@ -47,10 +68,14 @@ func TestThePlanOfARestartWarnsOfLoginsThatAnOldManagerHasNotCopied(t *testing.T
 	a := clitest.Start(t)
 	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
-			Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonManagerOutdated, Message: "logins are not copied to sales-0",
+			Type:    v1alpha1.ConditionServerObjectsInSync,
+			Status:  metav1.ConditionUnknown,
+			Reason:  v1alpha1.ReasonManagerOutdated,
+			Message: "logins are not copied to sales-0",
 		})
 	}))
-	if got := quiet(t, a, "restart", "sales"); !strings.Contains(oneLine(got.errOut), "a login that exists only on sales-0 fails after the switchover") {
+	if got := quiet(t, a, "restart", "sales"); !strings.Contains(oneLine(got.errOut),
+		"a login that exists only on sales-0 fails after the switchover") {
 		t.Error(got)
 	}
 }
@@ -59,7 +84,8 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(untidy), claim("old"), podOnNode("p"))
-	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut), "outside the group on sales-2, and not on its new volume: old") {
+	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut),
+		"outside the group on sales-2, and not on its new volume: old") {
 		t.Error(got)
 	}
 }
@@ -72,7 +98,8 @@ func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
 	a.Add(t, g, d, claim("old"), podOnNode("p"))
-	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut), "not on its new volume: old, yesterday") {
+	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut),
+		"not on its new volume: old, yesterday") {
 		t.Error(got)
 	}
 }
@@ -80,16 +107,26 @@ func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 	t.Parallel()
 	begun := func(g *v1alpha1.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+		g.Annotations = map[string]string{
+			v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
+		}
 		obey(g)
 	}
 	for _, c := range []struct {
 		args  string
 		state func(*v1alpha1.SQLServerAvailabilityGroup)
 	}{
-		{args: "failover sales", state: untidy}, {args: "failover sales --to sales-1 --allow-data-loss", state: untidy}, {args: "restart sales", state: untidy}, {args: "resize sales --memory 4Gi", state: untidy},
-		{args: "fence on sales sales-0", state: untidy}, {args: "fence on sales sales-1", state: untidy}, {args: "pause sales", state: untidy}, {args: "scale sales --replicas 4", state: untidy},
-		{args: "database add sales crm", state: untidy}, {args: "reinit sales sales-2", state: untidy}, {args: "reinit sales sales-2", state: begun},
+		{args: "failover sales", state: untidy},
+		{args: "failover sales --to sales-1 --allow-data-loss", state: untidy},
+		{args: "restart sales", state: untidy},
+		{args: "resize sales --memory 4Gi", state: untidy},
+		{args: "fence on sales sales-0", state: untidy},
+		{args: "fence on sales sales-1", state: untidy},
+		{args: "pause sales", state: untidy},
+		{args: "scale sales --replicas 4", state: untidy},
+		{args: "database add sales crm", state: untidy},
+		{args: "reinit sales sales-2", state: untidy},
+		{args: "reinit sales sales-2", state: begun},
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			t.Parallel()

@@ -39,14 +39,34 @@ func (s *scene) start(t *testing.T) *clitest.API {
 	a := clitest.Start(t)
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
 	a.Add(t, s.standby, s.source, reports(), claim("old"), podOnNode("p"),
-		&v1alpha1.SQLServerLogin{ObjectMeta: meta("web"), Spec: v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "sales"}}},
-		&corev1.Secret{ObjectMeta: meta("keys"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}},
+		&v1alpha1.SQLServerLogin{
+			ObjectMeta: meta("web"),
+			Spec:       v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "sales"}},
+		},
+		&corev1.Secret{
+			ObjectMeta: meta("keys"),
+			Data: map[string][]byte{
+				backup.KeyAccessKeyID:     []byte("id"),
+				backup.KeySecretAccessKey: []byte("hush"),
+			},
+		},
 		&corev1.Secret{ObjectMeta: meta("sales-sa")},
 		&storagev1.StorageClass{
-			TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"}, AllowVolumeExpansion: new(true),
-			ObjectMeta: metav1.ObjectMeta{Name: "standard", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}},
+			TypeMeta:             metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},
+			AllowVolumeExpansion: new(true),
+			ObjectMeta: metav1.ObjectMeta{
+				Name:        "standard",
+				Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
+			},
 		})
-	for path, page := range map[string]any{managerapi.PathRestorePlan: s.plan, managerapi.PathReport: managerapi.Report{Replica: "sales-0", Level: ag.LevelNamedBackups, Backups: &backup.Summary{Known: true}}} {
+	for path, page := range map[string]any{
+		managerapi.PathRestorePlan: s.plan,
+		managerapi.PathReport: managerapi.Report{
+			Replica: "sales-0",
+			Level:   ag.LevelNamedBackups,
+			Backups: &backup.Summary{Known: true},
+		},
+	} {
 		text, _ := json.Marshal(page)
 		a.Page("sales-0", v1alpha1.PortProbes, path, string(text))
 	}
@@ -54,11 +74,28 @@ func (s *scene) start(t *testing.T) *clitest.API {
 }
 
 func newScene(edit func(*scene)) *scene {
-	s := &scene{sites: newSites(""), plan: backup.RestorePlan{
-		Replica: "sales-0", Zone: "UTC", Now: began.Add(time.Hour), Archive: "sales-k3v9x2", Database: "orders", Live: true, Until: began, LogFirst: true,
-		Replaces: &backup.LiveDatabase{GUID: "G", InGroup: true}, Windows: []backup.Window{{From: began.AddDate(0, 0, -30), Until: began.Add(time.Hour)}},
-		Full: began.Add(-48 * time.Hour), Differential: began.Add(-time.Hour), Logs: 12, Bytes: 3 << 30, DatabaseBytes: 10 << 30, FreeBytes: 80 << 30, EstimatedSeconds: 130,
-	}}
+	s := &scene{
+		sites: newSites(""),
+		plan: backup.RestorePlan{
+			Replica:          "sales-0",
+			Zone:             "UTC",
+			Now:              began.Add(time.Hour),
+			Archive:          "sales-k3v9x2",
+			Database:         "orders",
+			Live:             true,
+			Until:            began,
+			LogFirst:         true,
+			Replaces:         &backup.LiveDatabase{GUID: "G", InGroup: true},
+			Windows:          []backup.Window{{From: began.AddDate(0, 0, -30), Until: began.Add(time.Hour)}},
+			Full:             began.Add(-48 * time.Hour),
+			Differential:     began.Add(-time.Hour),
+			Logs:             12,
+			Bytes:            3 << 30,
+			DatabaseBytes:    10 << 30,
+			FreeBytes:        80 << 30,
+			EstimatedSeconds: 130,
+		},
+	}
 	s.standby = sales(recordReplicas)
 	s.standby.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	if edit != nil {
@@ -81,14 +118,16 @@ func dropped(s *scene) {
 	s.plan.Leftovers = []string{"sales-1", "sales-2"}
 }
 
-// dryRun returns the standard output of a dry run on a terminal. The kubeconfig is in the environment, so that the commands in a
-// plan have their usual length.
+// dryRun returns the standard output of a dry run on a terminal. The kubeconfig is in the environment, so that the
+// commands in a plan have their usual length.
 func dryRun(t *testing.T, a *clitest.API, args string) string {
 	t.Helper()
 	t.Setenv("KUBECONFIG", a.Kubeconfig(t, t.TempDir(), "prod"))
 	s, _, out, errOut := iostreams.Test()
 	s.Width = planColumns
-	if code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, strings.Fields(args+" --dry-run")); code != exit.OK {
+	if code := cli.Execute(
+		t.Context(), cli.NewRoot("kubectl-mssql", s), s, strings.Fields(args+" --dry-run"),
+	); code != exit.OK {
 		t.Fatalf("exit %d\n%s%s", code, out, errOut)
 	}
 	return out.String()
@@ -117,28 +156,76 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 		// says must be shown without -v.
 		says []string
 	}{
-		{args: restoreOrders, edit: nil, says: []string{"missing everything that was committed", "no database is overwritten"}},
+		{
+			args: restoreOrders,
+			edit: nil,
+			says: []string{"missing everything that was committed", "no database is overwritten"},
+		},
 		{args: "restore sales -d orders", edit: latest, says: []string{"missing what is committed"}},
-		{args: restoreOrders, edit: dropped, says: []string{"may be the only one with the commits", "lost these copies are dropped"}},
-		{args: restoreOrders + " --replace", edit: nil, says: []string{"lost every commit in orders after", "without backups", "sessions in orders are closed", "Writes to orders pause", "cannot fail over"}},
+		{
+			args: restoreOrders,
+			edit: dropped,
+			says: []string{"may be the only one with the commits", "lost these copies are dropped"},
+		},
+		{
+			args: restoreOrders + " --replace",
+			edit: nil,
+			says: []string{
+				"lost every commit in orders after",
+				"without backups",
+				"sessions in orders are closed",
+				"Writes to orders pause",
+				"cannot fail over",
+			},
+		},
 		{args: "restore sales -d orders --replace", edit: latest, says: []string{"lost every commit"}},
-		{args: "database import sales --source old --source-url s3://sql/old -d shop", edit: nil, says: []string{"missing what the other server", "unread files"}},
+		{
+			args: "database import sales --source old --source-url s3://sql/old -d shop",
+			edit: nil,
+			says: []string{"missing what the other server", "unread files"},
+		},
 		{args: "database add sales shop", edit: nil, says: nil},
 		{args: "login add sales app --database orders --role db_owner", edit: nil, says: nil},
-		{args: "backup configure reports --backup-store s3://sql/prod --backup-secret keys --backup-region eu-west-1", edit: nil, says: []string{"keep 30 days"}},
-		{args: "backup configure reports --backup-store s3://sql/prod --backup-secret keys --backup-endpoint http://s3.example.com", edit: nil, says: []string{"TLS off"}},
+		{
+			args: "backup configure reports --backup-store s3://sql/prod --backup-secret keys " +
+				"--backup-region eu-west-1",
+			edit: nil,
+			says: []string{"keep 30 days"},
+		},
+		{
+			args: "backup configure reports --backup-store s3://sql/prod --backup-secret keys --backup-endpoint " +
+				"http://s3.example.com",
+			edit: nil,
+			says: []string{"TLS off"},
+		},
 		{args: "backup configure sales --backup-retention-days 7", edit: nil, says: []string{"deleted permanently"}},
 		{args: "backup create sales", edit: nil, says: nil},
-		{args: "failover sales --to sales-1", edit: nil, says: []string{"writes stop", "sessions on sales-0 are closed"}},
-		{args: "failover sales --to sales-1 --allow-data-loss", edit: nil, says: []string{"sessions are closed", "acknowledged commits"}},
-		{args: "cutover sales --source-context test", edit: asStandby, says: []string{"writes stop", "can be lost", "jobs stay disabled"}},
+		{
+			args: "failover sales --to sales-1",
+			edit: nil,
+			says: []string{"writes stop", "sessions on sales-0 are closed"},
+		},
+		{
+			args: "failover sales --to sales-1 --allow-data-loss",
+			edit: nil,
+			says: []string{"sessions are closed", "acknowledged commits"},
+		},
+		{
+			args: "cutover sales --source-context test",
+			edit: asStandby,
+			says: []string{"writes stop", "can be lost", "jobs stay disabled"},
+		},
 		{args: "cutover sales --allow-data-loss", edit: asStandby, says: []string{"is lost", "undo none"}},
 		{args: "restart sales", edit: nil, says: []string{"writes stop"}},
 		{args: "restart reports", edit: nil, says: []string{"is down"}},
 		{args: "fence on sales sales-0", edit: nil, says: []string{"writes stop"}},
 		{args: "pause sales", edit: nil, says: []string{"no failover"}},
 		{args: "reinit sales sales-2", edit: nil, says: []string{"are deleted"}},
-		{args: "resize sales --storage 20Gi --memory 9Gi", edit: nil, says: []string{"cannot shrink", "pods are restarted", "writes stop"}},
+		{
+			args: "resize sales --storage 20Gi --memory 9Gi",
+			edit: nil,
+			says: []string{"cannot shrink", "pods are restarted", "writes stop"},
+		},
 		{args: "resize reports --memory 9Gi", edit: nil, says: []string{"is down"}},
 		{args: "scale sales --replicas 5", edit: nil, says: []string{"cannot truncate"}},
 		{args: "scale sales --replicas 2", edit: nil, says: []string{"no replica can"}},
@@ -159,7 +246,10 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 					t.Errorf("%q is not shown", text)
 				}
 			}
-			if hides := strings.Count(short, "\n") < strings.Count(long, "\n"); strings.Contains(short, "(-v shows") != hides || strings.Contains(long, "(-v shows") {
+			if hides := strings.Count(
+				short, "\n",
+			) < strings.Count(long, "\n"); strings.Contains(short, "(-v shows") != hides ||
+				strings.Contains(long, "(-v shows") {
 				t.Errorf("only a plan that hides rows must say so; with -v:\n%s", long)
 			}
 		})
@@ -171,16 +261,22 @@ func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
 		s.plan.FullFirst = true
 		s.plan.Notes = []string{"the volumes are expanded first"}
 		s.plan.Windows = []backup.Window{
-			{From: began.AddDate(0, 0, -40), Until: began.AddDate(0, 0, -35)}, s.plan.Windows[0],
+			{From: began.AddDate(0, 0, -40), Until: began.AddDate(0, 0, -35)},
+			s.plan.Windows[0],
 			{From: began.Add(-2 * time.Hour), Until: began.Add(-time.Hour), Abandoned: true},
 		}
 	}).start(t)
 	a.Add(t, erp("sales", v1alpha1.ReasonImporting))
 	a.Forbid("list", "storageclasses")
 	for args, texts := range map[string][]string{
-		restoreOrders + " --replace":               {"a full backup is taken first", "volumes are expanded", "HOLE", "lost in a forced failover"},
+		restoreOrders + " --replace": {
+			"a full backup is taken first",
+			"volumes are expanded",
+			"HOLE",
+			"lost in a forced failover",
+		},
 		"resize sales --storage 20Gi --memory 9Gi": {"import of database erp", "you are not allowed to read it"},
-		"restart sales":                            {"this interrupts it"},
+		"restart sales": {"this interrupts it"},
 	} {
 		for _, text := range texts {
 			if got := dryRun(t, a, args); !strings.Contains(oneLine(got), text) {
@@ -204,13 +300,16 @@ func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
 			t.Errorf("-v does not show %v", l)
 		}
 	}
-	if want := strings.Fields("result time missing window window backups space duration effect object"); !slices.Equal(labels, want) {
+	if want := strings.Fields(
+		"result time missing window window backups space duration effect object",
+	); !slices.Equal(labels, want) {
 		t.Errorf("got the rows %v, want %v", labels, want)
 	}
 }
 
 func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
-	const replace, later, never = restoreOrders + " --replace", "unencrypted until the operator has encrypted it", "stays unencrypted"
+	const replace, later, never = restoreOrders + " --replace", "unencrypted until the operator has encrypted it",
+		"stays unencrypted"
 	declare := func(name string, since time.Duration, more func(*scene)) func(*scene) {
 		return func(s *scene) {
 			s.standby.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{name}}
@@ -228,21 +327,47 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 		"no TDE":              {args: replace, edit: nil, says: ""},
 		"of another database": {args: replace, edit: declare("hr", time.Minute, nil), says: ""},
 		"after TDE":           {args: replace, edit: declare("orders", -time.Minute, nil), says: ""},
-		"before TDE":          {args: replace, edit: declare("Ord*", time.Minute, nil), says: later + " again, and its first backup can be unencrypted too"},
-		"not yet complete":    {args: replace, edit: declare("*", 0, func(s *scene) { s.standby.Status.Encryption = nil }), says: later},
+		"before TDE": {
+			args: replace,
+			edit: declare("Ord*", time.Minute, nil),
+			says: later + " again, and its first backup can be unencrypted too",
+		},
+		"not yet complete": {
+			args: replace,
+			edit: declare("*", 0, func(s *scene) { s.standby.Status.Encryption = nil }),
+			says: later,
+		},
 		// The time in the status then says only since when the backups are encrypted.
-		"encrypted backups": {args: replace, edit: declare("orders", -time.Minute, func(s *scene) { s.standby.Spec.Backup.Encryption = true }), says: later + " again swap"},
-		"outside the group": {args: replace, edit: declare("*", time.Minute, func(s *scene) { s.plan.Replaces.InGroup = false }), says: never},
-		"not declared": {args: replace, edit: func(s *scene) {
-			s.standby.Status.Memory.Certificates = []v1alpha1.EncryptionCertificate{{Database: "orders"}}
-		}, says: never},
+		"encrypted backups": {
+			args: replace,
+			edit: declare("orders", -time.Minute, func(s *scene) { s.standby.Spec.Backup.Encryption = true }),
+			says: later + " again swap",
+		},
+		"outside the group": {
+			args: replace,
+			edit: declare("*", time.Minute, func(s *scene) { s.plan.Replaces.InGroup = false }),
+			says: never,
+		},
+		"not declared": {
+			args: replace,
+			edit: func(s *scene) {
+				s.standby.Status.Memory.Certificates = []v1alpha1.EncryptionCertificate{{Database: "orders"}}
+			},
+			says: never,
+		},
 		"a copy":           {args: restoreOrders, edit: declare("*", time.Minute, nil), says: never},
 		"a copy after TDE": {args: restoreOrders, edit: declare("*", -time.Minute, nil), says: ""},
-		"a dropped one":    {args: restoreOrders, edit: declare("*", time.Minute, func(s *scene) { s.plan.Live = false }), says: later},
+		"a dropped one": {
+			args: restoreOrders,
+			edit: declare("*", time.Minute, func(s *scene) { s.plan.Live = false }),
+			says: later,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			plan := planIn(dryRun(t, newScene(c.edit).start(t), c.args))
-			if strings.Contains(plan, "TDE") != (c.says != "") || !strings.Contains(oneLine(plan), c.says) || iostreams.Rows(plan, planColumns) > mostPlanLines {
+			if strings.Contains(plan, "TDE") != (c.says != "") ||
+				!strings.Contains(oneLine(plan), c.says) ||
+				iostreams.Rows(plan, planColumns) > mostPlanLines {
 				t.Errorf("want %q in at most %d lines:\n%s", c.says, mostPlanLines, plan)
 			}
 		})

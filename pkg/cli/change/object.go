@@ -34,9 +34,9 @@ func ListObjects(ctx context.Context, c client.Client, namespace, what string, a
 
 var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 
-// ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A name
-// without any valid character, such as заказы, gets a checksum instead. own is the value for spec.name, or empty if both
-// names are equal.
+// ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A
+// name without any valid character, such as заказы, gets a checksum instead. own is the value for spec.name, or empty
+// if both names are equal.
 func ObjectName(name string) (object, own string) {
 	object = strings.Trim(notInNames.ReplaceAllString(strings.ToLower(name), "-"), "-")
 	switch object {
@@ -53,8 +53,10 @@ func ObjectName(name string) (object, own string) {
 func Manifest(o Object) any {
 	d := o.Declaration()
 	return map[string]any{
-		"apiVersion": v1alpha1.GroupVersion.String(), "kind": d.Kind,
-		"metadata": map[string]any{"name": o.GetName(), "namespace": o.GetNamespace()}, "spec": d.Spec,
+		"apiVersion": v1alpha1.GroupVersion.String(),
+		"kind":       d.Kind,
+		"metadata":   map[string]any{"name": o.GetName(), "namespace": o.GetNamespace()},
+		"spec":       d.Spec,
 	}
 }
 
@@ -84,7 +86,8 @@ func (c *Call) PatchObject(ctx context.Context, o Object, seen client.Object) er
 	}
 	err := c.Client.Patch(ctx, o, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), opts...)
 	if apierrors.IsConflict(err) {
-		return exit.Errorf(exit.Conflict, "run the command again", "cannot change the object %s: it has changed since it was read", o.GetName())
+		return exit.Errorf(exit.Conflict, "run the command again",
+			"cannot change the object %s: it has changed since it was read", o.GetName())
 	}
 	return c.explainObject(err, o, "patch")
 }
@@ -97,10 +100,13 @@ func (c *Call) explainObject(err error, o Object, verb string) error {
 	case apierrors.IsInvalid(err):
 		return exit.With(exit.Refused, "", fmt.Errorf("the API server refuses the %s: %w", d.What, err))
 	case apierrors.IsForbidden(err):
-		return exit.With(exit.Forbidden, fmt.Sprintf("ask for the verb %s on %ss.%s in namespace %s", verb, strings.ToLower(d.Kind), v1alpha1.Group, c.Namespace),
+		return exit.With(exit.Forbidden,
+			fmt.Sprintf("ask for the verb %s on %ss.%s in namespace %s",
+				verb, strings.ToLower(d.Kind), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("cannot %s the object %s: %w", verb, o.GetName(), err))
 	case meta.IsNoMatchError(err):
-		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older and does not know %ss", d.What)
+		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
+			"the operator in this cluster is older and does not know %ss", d.What)
 	}
 	return fmt.Errorf("%s the object %s: %w", verb, o.GetName(), err)
 }
@@ -135,7 +141,8 @@ func FollowObject[S any, T interface {
 
 // ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.
 func ReadyOf(o Object) *metav1.Condition {
-	if r := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); r != nil && r.ObservedGeneration == o.GetGeneration() {
+	if r := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); r != nil &&
+		r.ObservedGeneration == o.GetGeneration() {
 		return r
 	}
 	return nil

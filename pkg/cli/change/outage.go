@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// WritesDown is how long writes were down around a role change: an outage may have begun long before it, and may have ended
-// after it. One that has not ended yet counts until the change was completed.
+// WritesDown is how long writes were down around a role change: an outage may have begun long before it, and may have
+// ended after it. One that has not ended yet counts until the change was completed.
 func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Duration {
 	from := started
 	until := completed

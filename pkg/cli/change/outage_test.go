@@ -41,21 +41,33 @@ func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 
 func TestRestart_NamesAnImageThatCannotBePulled(t *testing.T) {
 	t.Parallel()
-	for owner, resource := range map[metav1.Object]string{sales(): "sqlserveravailabilitygroup/sales", reports(): "sqlserverinstance/reports"} {
+	for owner, resource := range map[metav1.Object]string{
+		sales():   "sqlserveravailabilitygroup/sales",
+		reports(): "sqlserverinstance/reports",
+	} {
 		pod := podOnNode("p1")
 		pod.Labels = map[string]string{v1alpha1.LabelInstance: owner.GetName()}
 		pod.OwnerReferences = []metav1.OwnerReference{{UID: owner.GetUID(), Controller: new(true)}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, Image: "example.com/server:gone",
-			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"}}}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+			Name:  v1alpha1.ContainerName,
+			Image: "example.com/server:gone",
+			State: corev1.ContainerState{
+				Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"},
+			},
+		}}
 		a := clitest.Start(t)
 		a.Add(t, sales(), reports(), pod)
 		a.React(func(_ string, u *unstructured.Unstructured) { // the operator has begun, and waits for the pod
 			if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil {
-				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"id": q.ID, "result": v1alpha1.RequestRunning}, "status", "lastRequest")
+				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{
+					"id":     q.ID,
+					"result": v1alpha1.RequestRunning,
+				}, "status", "lastRequest")
 			}
 		})
 		r := quiet(t, a, "restart", owner.GetName(), "--yes", "--timeout", "1m")
-		if text := oneLine(r.String()); !strings.Contains(text, "cannot pull the image example.com/server:gone") || !strings.Contains(text, resource) {
+		if text := oneLine(r.String()); !strings.Contains(text, "cannot pull the image example.com/server:gone") ||
+			!strings.Contains(text, resource) {
 			t.Errorf("got %s", r)
 		}
 	}

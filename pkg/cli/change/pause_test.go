@@ -17,10 +17,16 @@ func TestAPauseThatStopsASwitchoverHalfwaySaysSo(t *testing.T) {
 	a.Add(t, sales())
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhasePaused), "status", "phase")
-		_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": "o1", "kind": "switchover", "phase": "demoting"}, "status", "authority", "operation")
+		_ = unstructured.SetNestedMap(u.Object, map[string]any{
+			"id":    "o1",
+			"kind":  "switchover",
+			"phase": "demoting",
+		}, "status", "authority", "operation")
 	})
 	got := quiet(t, a, "pause", "sales")
-	if got.code != exit.Conflict || !strings.Contains(oneLine(got.errOut), "writes may be down") || !strings.Contains(got.errOut, "resume sales") {
+	if got.code != exit.Conflict ||
+		!strings.Contains(oneLine(got.errOut), "writes may be down") ||
+		!strings.Contains(got.errOut, "resume sales") {
 		t.Error(got)
 	}
 }

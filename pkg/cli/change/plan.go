@@ -20,13 +20,16 @@ import (
 type Level int
 
 const (
-	// Reversible is a change without an outage. It needs no confirmation, and the plan shows the command that undoes it.
+	// Reversible is a change without an outage. It needs no confirmation, and the plan shows the command
+	// that undoes it.
 	Reversible Level = 1
 	// Outage is a change that causes a short outage. The user confirms with y or --yes.
 	Outage Level = 2
-	// Copy is a change that loses a replica's data, or the last replica that can take over. The user types the replica's name.
+	// Copy is a change that loses a replica's data, or the last replica that can take over. The user
+	// types the replica's name.
 	Copy Level = 3
-	// Loss is a change that can lose acknowledged commits. The user types the group's name; --yes alone is never enough.
+	// Loss is a change that can lose acknowledged commits. The user types the group's name; --yes alone
+	// is never enough.
 	Loss Level = 4
 )
 
@@ -54,7 +57,8 @@ type Plan struct {
 // Add appends a line that is always shown.
 func (p *Plan) Add(label, format string, args ...any) { p.DetailIf(false, label, format, args...) }
 
-// Detail appends a line that is shown only with -v, and in JSON. It must not be about a loss, an interruption or a risk.
+// Detail appends a line that is shown only with -v, and in JSON. It must not be about a loss, an
+// interruption or a risk.
 func (p *Plan) Detail(label, format string, args ...any) { p.DetailIf(true, label, format, args...) }
 
 // DetailIf is Detail if detail is true, and otherwise Add.
@@ -120,9 +124,10 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 	}
 	c.WritePlan(c.Streams.Out, p)
 	asks := map[Level]string{
-		Reversible: "no confirmation needed", Outage: "confirmation needed: y, or --yes",
-		Copy: fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s", p.Word, p.Word),
-		Loss: fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", p.Word, p.Word),
+		Reversible: "no confirmation needed",
+		Outage:     "confirmation needed: y, or --yes",
+		Copy:       fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s", p.Word, p.Word),
+		Loss:       fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", p.Word, p.Word),
 	}
 	fmt.Fprintf(c.Streams.Out, "%s; nothing was changed\n", asks[p.Level])
 	if c.DryRun == DryRunClient && request != "" {
@@ -134,7 +139,8 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, h := range g.Status.History {
 		if h.Kind == ag.ChangePlanned && h.Result == ag.ChangeDone && !h.CompletedAt.IsZero() {
-			return fmt.Sprintf("for about %s, as in the last switchover", humanize.Age(max(time.Second, h.CompletedAt.Sub(h.StartedAt.Time))))
+			return fmt.Sprintf("for about %s, as in the last switchover",
+				humanize.Age(max(time.Second, h.CompletedAt.Sub(h.StartedAt.Time))))
 		}
 	}
 	return "for a few seconds"
@@ -144,14 +150,20 @@ func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
 func (c *Call) MoveEffect() string {
 	g := c.Group
 	if why := g.RestartsInPlace(g.Status.PrimaryReplica); why != "" {
-		text := fmt.Sprintf("writes stop until SQL Server on %s has restarted, because no replica takes over automatically: %s", g.Status.PrimaryReplica, why)
+		text := fmt.Sprintf(
+			"writes stop until SQL Server on %s has restarted, because no replica takes over automatically: %s",
+			g.Status.PrimaryReplica, why,
+		)
 		if to := g.SynchronousReplica(g.Status.PrimaryReplica); to != "" {
 			text += "; to avoid that, switch over first: " + c.Command("failover", g.Name, "--to", to)
 		}
 		return text
 	}
 	if on := g.Spec.PreStopFailover.Enabled; on != nil && !*on {
-		return fmt.Sprintf("preStopFailover is off: the pod of %s stops without a switchover, and writes stop until an automatic failover; to avoid that, switch over first: %s", g.Status.PrimaryReplica, c.Command("failover", g.Name))
+		return fmt.Sprintf("preStopFailover is off: the pod of %s stops without a switchover, "+
+			"and writes stop until an automatic failover; to avoid that, switch over first: %s",
+			g.Status.PrimaryReplica, c.Command("failover", g.Name))
 	}
-	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", Expected(g), g.Status.PrimaryReplica)
+	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
+		Expected(g), g.Status.PrimaryReplica)
 }

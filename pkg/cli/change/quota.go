@@ -26,7 +26,8 @@ func (d Demand) Add(more resource.Quantity, names ...corev1.ResourceName) {
 
 // AddStorage adds space in a StorageClass.
 func (d Demand) AddStorage(more resource.Quantity, class string) {
-	d.Add(more, corev1.ResourceRequestsStorage, corev1.ResourceName(class)+".storageclass.storage.k8s.io/requests.storage")
+	d.Add(more, corev1.ResourceRequestsStorage,
+		corev1.ResourceName(class)+".storageclass.storage.k8s.io/requests.storage")
 }
 
 // Shortage is a limit of a ResourceQuota that a demand exceeds. Total is Used and Need together.
@@ -36,8 +37,8 @@ type Shortage struct {
 	Need, Used, Hard, Total resource.Quantity
 }
 
-// Shortage returns the first limit of the namespace that a demand exceeds, or nil. If the user may not read the quotas, it says so
-// in the plan.
+// Shortage returns the first limit of the namespace that a demand exceeds, or nil. If the user may not read the quotas,
+// it says so in the plan.
 func (c *Call) Shortage(ctx context.Context, p *Plan, demand Demand) (*Shortage, error) {
 	var quotas corev1.ResourceQuotaList
 	switch err := c.Client.List(ctx, &quotas, client.InNamespace(c.Namespace)); {
@@ -54,7 +55,14 @@ func (c *Call) Shortage(ctx context.Context, p *Plan, demand Demand) (*Shortage,
 		}
 		for _, name := range slices.Sorted(maps.Keys(demand)) {
 			hard, limited := q.Spec.Hard[name]
-			s := &Shortage{Quota: q.Name, Name: name, Need: demand[name], Used: q.Status.Used[name], Hard: hard, Total: demand[name].DeepCopy()}
+			s := &Shortage{
+				Quota: q.Name,
+				Name:  name,
+				Need:  demand[name],
+				Used:  q.Status.Used[name],
+				Hard:  hard,
+				Total: demand[name].DeepCopy(),
+			}
 			if s.Total.Add(s.Used); limited && s.Total.Cmp(hard) > 0 {
 				return s, nil
 			}

@@ -17,16 +17,39 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 		code    exit.Code
 		says    string
 	}{
-		"another replica has it": {holders: "sales-0 sales-2", change: func(*v1alpha1.ReplicaStatus) {}, code: exit.OK, says: "--confirm=sales-2"},
-		"it can be saved":        {holders: "sales-2", change: func(*v1alpha1.ReplicaStatus) {}, code: exit.Refused, says: "last copy of certificate 0xAA"},
-		"its server is down":     {holders: "sales-2", change: notStarting, code: exit.OK, says: "cannot be opened again"},
+		"another replica has it": {
+			holders: "sales-0 sales-2",
+			change:  func(*v1alpha1.ReplicaStatus) {},
+			code:    exit.OK,
+			says:    "--confirm=sales-2",
+		},
+		"it can be saved": {
+			holders: "sales-2",
+			change:  func(*v1alpha1.ReplicaStatus) {},
+			code:    exit.Refused,
+			says:    "last copy of certificate 0xAA",
+		},
+		"its server is down": {
+			holders: "sales-2",
+			change:  notStarting,
+			code:    exit.OK,
+			says:    "cannot be opened again",
+		},
 	} {
 		a := clitest.Start(t)
-		a.Add(t, claim("old"), podOnNode("p"), sales(replica(2, c.change), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Memory = &v1alpha1.MemoryStatus{Certificates: []v1alpha1.EncryptionCertificate{{Thumbprint: "AA", Holders: strings.Fields(c.holders)}}}
-		}))
+		a.Add(t, claim("old"), podOnNode("p"),
+			sales(replica(2, c.change), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.Memory = &v1alpha1.MemoryStatus{
+					Certificates: []v1alpha1.EncryptionCertificate{{
+						Thumbprint: "AA",
+						Holders:    strings.Fields(c.holders),
+					}},
+				}
+			}))
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run")
-		if text := oneLine(got.String()); got.code != c.code || !strings.Contains(text, c.says) || (c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2")) {
+		if text := oneLine(got.String()); got.code != c.code ||
+			!strings.Contains(text, c.says) ||
+			(c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2")) {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

@@ -39,10 +39,26 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 		has  []*corev1.PersistentVolumeClaim
 		want []string
 	}{
-		"all are there":        {has: []*corev1.PersistentVolumeClaim{claimOfKind("data", ""), claimOfKind("log", ""), claimOfKind("backup", "")}, want: []string{"log-sales-2", "data-sales-2", "sales-2"}},
-		"only the log is left": {has: []*corev1.PersistentVolumeClaim{claimOfKind("log", "")}, want: []string{"log-sales-2", "sales-2"}},
-		"the node is gone": {has: []*corev1.PersistentVolumeClaim{claimOfKind("data", nodeGone), claimOfKind("tempdb", nodeGone), claimOfKind("backup", "")},
-			want: []string{"tempdb-sales-2", "data-sales-2", "sales-2"}},
+		"all are there": {
+			has: []*corev1.PersistentVolumeClaim{
+				claimOfKind("data", ""),
+				claimOfKind("log", ""),
+				claimOfKind("backup", ""),
+			},
+			want: []string{"log-sales-2", "data-sales-2", "sales-2"},
+		},
+		"only the log is left": {
+			has:  []*corev1.PersistentVolumeClaim{claimOfKind("log", "")},
+			want: []string{"log-sales-2", "sales-2"},
+		},
+		"the node is gone": {
+			has: []*corev1.PersistentVolumeClaim{
+				claimOfKind("data", nodeGone),
+				claimOfKind("tempdb", nodeGone),
+				claimOfKind("backup", ""),
+			},
+			want: []string{"tempdb-sales-2", "data-sales-2", "sales-2"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -53,7 +69,9 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 			}
 			operator(t, a)
 			done := remakes(t, a)
-			got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--wait=false", "--timeout=20s")
+			got := quiet(
+				t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--wait=false", "--timeout=20s",
+			)
 			<-done
 			var deleted []string
 			for _, w := range a.Writes() {
@@ -79,17 +97,43 @@ func TestReinit_OfAReplicaThatIsOutAlready(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"neither secondary starts":     {group: changes{replica(1, notStarting), replica(2, notStarting), required}, lost: "", code: exit.NotConfirmed, says: "--confirm=sales"},
-		"it is the one that works":     {group: changes{replica(1, notStarting)}, lost: "", code: exit.Refused, says: "only 1 of 3 voting replicas"},
-		"its node is gone":             {group: changes{replica(2, notStarting)}, lost: nodeGone, code: exit.NotConfirmed, says: "continue only if its machine is off"},
-		"its server outlives the node": {group: nil, lost: nodeGone, code: exit.Refused, says: "still connected to the primary"},
-		"a forced failover left it":    {group: changes{forced}, lost: "", code: exit.NotConfirmed, says: "left behind by a forced failover"},
+		"neither secondary starts": {
+			group: changes{replica(1, notStarting), replica(2, notStarting), required},
+			lost:  "",
+			code:  exit.NotConfirmed,
+			says:  "--confirm=sales",
+		},
+		"it is the one that works": {
+			group: changes{replica(1, notStarting)},
+			lost:  "",
+			code:  exit.Refused,
+			says:  "only 1 of 3 voting replicas",
+		},
+		"its node is gone": {
+			group: changes{replica(2, notStarting)},
+			lost:  nodeGone,
+			code:  exit.NotConfirmed,
+			says:  "continue only if its machine is off",
+		},
+		"its server outlives the node": {
+			group: nil,
+			lost:  nodeGone,
+			code:  exit.Refused,
+			says:  "still connected to the primary",
+		},
+		"a forced failover left it": {
+			group: changes{forced},
+			lost:  "",
+			code:  exit.NotConfirmed,
+			says:  "left behind by a forced failover",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...), claimOfKind("data", c.lost), podOnNode("p"))
-			if got := quiet(t, a, "reinit", "sales", "sales-2", "--yes"); got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
+			if got := quiet(t, a, "reinit", "sales", "sales-2", "--yes"); got.code != c.code ||
+				!strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
 		})

@@ -20,9 +20,15 @@ import (
 func claim(uid types.UID) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-sales-2", UID: uid, Labels: map[string]string{
-			v1alpha1.LabelInstance: "sales", v1alpha1.LabelReplica: "sales-2",
-		}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      "data-sales-2",
+			UID:       uid,
+			Labels: map[string]string{
+				v1alpha1.LabelInstance: "sales",
+				v1alpha1.LabelReplica:  "sales-2",
+			},
+		},
 	}
 }
 
@@ -39,7 +45,9 @@ func remakes(t *testing.T, a *clitest.API) (done <-chan struct{}) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if a.Await(20*time.Second, func(r clitest.Request) bool { return r.Verb == "delete" && r.Resource == "pods" && !r.DryRun }) {
+		if a.Await(20*time.Second, func(r clitest.Request) bool {
+			return r.Verb == "delete" && r.Resource == "pods" && !r.DryRun
+		}) {
 			a.Add(t, claim("new"))
 		}
 	}()
@@ -54,10 +62,13 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 		args  string
 	}{
 		"from the beginning": {group: nil, args: "reinit sales sales-2 --yes --confirm=sales-2 --reason disk"},
-		"where another call was interrupted": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: begun}
-			obey(g)
-		}}, args: "reinit sales sales-2 --yes --confirm=sales-2"},
+		"where another call was interrupted": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Annotations = map[string]string{v1alpha1.AnnotationFenced: begun}
+				obey(g)
+			}},
+			args: "reinit sales sales-2 --yes --confirm=sales-2",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -100,32 +111,106 @@ func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"not asked":         {group: nil, args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
-		"another name":      {group: nil, args: "reinit sales sales-2 --yes --confirm=sales", code: exit.NotConfirmed, says: "it must be"},
-		"the primary":       {group: nil, args: "reinit sales sales-0 --yes --confirm=sales-0", code: exit.Refused, says: "the others are seeded from it"},
-		"nobody is primary": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "it is unknown which replica has all the data"},
-		"a paused group":    {group: set(paused), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "resume sales"},
-		"fenced by a person": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"disk"}]`}
-		}), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "fence off sales sales-2"},
-		"it was primary once": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "--confirm=sales"},
-		"it was primary once, and its commits would be lost": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), args: "reinit sales sales-2 --yes",
-			code: exit.NotConfirmed, says: "sales-2 is a former primary: it may hold acknowledged commits that no other replica has; deleting its volume loses them"},
-		"the last candidate, and the data would hang on one server": {group: set(replica(1, refused("R12: behind"))), args: "reinit sales sales-2 --yes",
-			code: exit.NotConfirmed, says: "until reseeding finishes, no replica can take over from sales-0; if sales-0 is lost too, the data is lost"},
-		"the primary keeps its log meanwhile": {group: nil, args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "the primary cannot truncate its transaction log until the replica has caught up"},
-		"the last candidate":                  {group: set(replica(1, refused("R12: behind"))), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "no replica can take over"},
-		"begun, and asked again": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
-			obey(g)
-		}), args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
-		"begun, and the others fell away": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
-			obey(g)
-			g.Status.ReplicaStatuses[1].SynchronizationState = "SYNCHRONIZING"
-		}), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "no replica can take over"},
-		"no such replica": {group: nil, args: "reinit sales sales-9 --yes --confirm=sales-9", code: exit.NotFound, says: "no replica sales-9"},
-		"a trial":         {group: nil, args: "reinit sales sales-2 --dry-run=client", code: exit.OK, says: ""},
+		"not asked": {
+			group: nil,
+			args:  "reinit sales sales-2 --yes",
+			code:  exit.NotConfirmed,
+			says:  "--yes --confirm=sales-2",
+		},
+		"another name": {
+			group: nil,
+			args:  "reinit sales sales-2 --yes --confirm=sales",
+			code:  exit.NotConfirmed,
+			says:  "it must be",
+		},
+		"the primary": {
+			group: nil,
+			args:  "reinit sales sales-0 --yes --confirm=sales-0",
+			code:  exit.Refused,
+			says:  "the others are seeded from it",
+		},
+		"nobody is primary": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }),
+			args:  "reinit sales sales-2 --yes --confirm=sales-2",
+			code:  exit.Refused,
+			says:  "it is unknown which replica has all the data",
+		},
+		"a paused group": {
+			group: set(paused),
+			args:  "reinit sales sales-2 --yes --confirm=sales-2",
+			code:  exit.Refused,
+			says:  "resume sales",
+		},
+		"fenced by a person": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"disk"}]`}
+			}),
+			args: "reinit sales sales-2 --yes --confirm=sales-2",
+			code: exit.Refused,
+			says: "fence off sales sales-2",
+		},
+		"it was primary once": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }),
+			args:  "reinit sales sales-2 --yes --confirm=sales-2",
+			code:  exit.NotConfirmed,
+			says:  "--confirm=sales",
+		},
+		"it was primary once, and its commits would be lost": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }),
+			args:  "reinit sales sales-2 --yes",
+			code:  exit.NotConfirmed,
+			says: "sales-2 is a former primary: it may hold acknowledged commits that no other replica has; " +
+				"deleting its volume loses them",
+		},
+		"the last candidate, and the data would hang on one server": {
+			group: set(replica(1, refused("R12: behind"))),
+			args:  "reinit sales sales-2 --yes",
+			code:  exit.NotConfirmed,
+			says: "until reseeding finishes, no replica can take over from sales-0; if sales-0 is lost too, " +
+				"the data is lost",
+		},
+		"the primary keeps its log meanwhile": {
+			group: nil,
+			args:  "reinit sales sales-2 --yes",
+			code:  exit.NotConfirmed,
+			says:  "the primary cannot truncate its transaction log until the replica has caught up",
+		},
+		"the last candidate": {
+			group: set(replica(1, refused("R12: behind"))),
+			args:  "reinit sales sales-2 --yes --confirm=sales-2",
+			code:  exit.NotConfirmed,
+			says:  "no replica can take over",
+		},
+		"begun, and asked again": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Annotations = map[string]string{
+					v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
+				}
+				obey(g)
+			}),
+			args: "reinit sales sales-2 --yes",
+			code: exit.NotConfirmed,
+			says: "--yes --confirm=sales-2",
+		},
+		"begun, and the others fell away": {
+			group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Annotations = map[string]string{
+					v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
+				}
+				obey(g)
+				g.Status.ReplicaStatuses[1].SynchronizationState = "SYNCHRONIZING"
+			}),
+			args: "reinit sales sales-2 --yes --confirm=sales-2",
+			code: exit.NotConfirmed,
+			says: "no replica can take over",
+		},
+		"no such replica": {
+			group: nil,
+			args:  "reinit sales sales-9 --yes --confirm=sales-9",
+			code:  exit.NotFound,
+			says:  "no replica sales-9",
+		},
+		"a trial": {group: nil, args: "reinit sales sales-2 --dry-run=client", code: exit.OK, says: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -142,7 +227,8 @@ func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 	}
 	a := clitest.Start(t)
 	a.Add(t, reports())
-	if got := quiet(t, a, "reinit", "reports", "reports-0", "--yes", "--confirm=reports-0"); got.code != exit.Refused || !strings.Contains(got.errOut, "no other replica has its data") {
+	if got := quiet(t, a, "reinit", "reports", "reports-0", "--yes", "--confirm=reports-0"); got.code != exit.Refused ||
+		!strings.Contains(got.errOut, "no other replica has its data") {
 		t.Errorf("an instance: %s", got)
 	}
 }
@@ -170,7 +256,9 @@ func TestNothingIsDeletedWhileNobodyIsPrimary(t *testing.T) {
 		u.Object = m
 	})
 	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=1200ms")
-	if got.code != exit.Refused || !strings.Contains(got.errOut, "there is no primary") || !strings.Contains(got.errOut, "nothing was deleted; sales-2 stays fenced") {
+	if got.code != exit.Refused ||
+		!strings.Contains(got.errOut, "there is no primary") ||
+		!strings.Contains(got.errOut, "nothing was deleted; sales-2 stays fenced") {
 		t.Error(got)
 	}
 	for _, w := range a.Writes() {
@@ -184,8 +272,11 @@ func TestAFillingThatIsInterruptedSaysThatTheFenceStays(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(), claim("old"), podOnNode("p"))
-	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms") // no operator responds
-	if got.code != exit.Timeout || !strings.Contains(got.errOut, "sales-2 stays fenced") || !strings.Contains(annotations(a)[v1alpha1.AnnotationFenced], "reinit of volume old") {
+	// no operator responds
+	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms")
+	if got.code != exit.Timeout ||
+		!strings.Contains(got.errOut, "sales-2 stays fenced") ||
+		!strings.Contains(annotations(a)[v1alpha1.AnnotationFenced], "reinit of volume old") {
 		t.Errorf("%s\n%v", got, annotations(a))
 	}
 	for _, w := range a.Writes() {
@@ -207,12 +298,16 @@ func TestNothingIsFencedForADeletionThatIsForbidden(t *testing.T) {
 			t.Errorf("%s: written: %v\n%s", resource, a.Writes(), got)
 		}
 		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+			g.Annotations = map[string]string{
+				v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
+			}
 			obey(g)
 		}))
 		operator(t, a)
 		got = quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=5s")
-		if got.code != exit.Forbidden || !strings.Contains(got.errOut, "delete on "+resource) || !strings.Contains(got.errOut, "sales-2 stays fenced") {
+		if got.code != exit.Forbidden ||
+			!strings.Contains(got.errOut, "delete on "+resource) ||
+			!strings.Contains(got.errOut, "sales-2 stays fenced") {
 			t.Errorf("%s, after the fence:\n%s", resource, got)
 		}
 	}
@@ -226,10 +321,14 @@ func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 		`{}`:                                 "",
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Backup = &v1alpha1.BackupSpec{} }), claim("old"))
+		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.Backup = &v1alpha1.BackupSpec{}
+		}), claim("old"))
 		a.Page("sales-2", v1alpha1.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run").String()
-		if !strings.Contains(got, "Reinitialize") || !strings.Contains(got, want) || (want == "" && strings.Contains(got, "backups")) {
+		if !strings.Contains(got, "Reinitialize") ||
+			!strings.Contains(got, want) ||
+			(want == "" && strings.Contains(got, "backups")) {
 			t.Errorf("want %q in %s", want, got)
 		}
 	}
@@ -242,7 +341,9 @@ func TestReinit_KeepsWaitingAfterAFailedRead(t *testing.T) {
 	operator(t, a)
 	a.FailOnceAfterWrite("list", "persistentvolumeclaims")
 	done := remakes(t, a)
-	if got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=20s"); got.code != exit.OK {
+	if got := quiet(
+		t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=20s",
+	); got.code != exit.OK {
 		t.Error(got)
 	}
 	<-done

@@ -60,7 +60,13 @@ func (c *Call) Place(ctx context.Context, r v1alpha1.Request) error {
 
 // Submit shows the plan and writes a request that does not depend on which replica is the primary. The request gets a
 // new ID with the prefix. Submit returns nil without an error after a dry run.
-func (c *Call) Submit(ctx context.Context, r *Result, p *Plan, prefix string, q v1alpha1.Request) (*v1alpha1.Request, error) {
+func (c *Call) Submit(
+	ctx context.Context,
+	r *Result,
+	p *Plan,
+	prefix string,
+	q v1alpha1.Request,
+) (*v1alpha1.Request, error) {
 	q = c.Seen(ctx, q)
 	q.ID = NewID(prefix)
 	q.ExpectedPrimary = ""
@@ -69,8 +75,8 @@ func (c *Call) Submit(ctx context.Context, r *Result, p *Plan, prefix string, q 
 	return c.Send(r, p, func() v1alpha1.Request { return q }, func(q v1alpha1.Request) error { return c.Place(ctx, q) })
 }
 
-// Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run unexpectedly after
-// resume.
+// Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run
+// unexpectedly after resume.
 func (c *Call) Held() error {
 	n, paused := v1alpha1.Paused(c.Meta().Annotations)
 	if !paused {

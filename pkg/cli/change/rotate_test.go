@@ -17,8 +17,18 @@ func TestRotatePassword_WithoutALoginIsTheOperators(t *testing.T) {
 		writes   bool
 		says     string
 	}{
-		"new":         {flags: "--yes", rotating: false, writes: true, says: "every server has the new password of kubectl_mssql"},
-		"dry run":     {flags: "--dry-run=client", rotating: false, writes: false, says: "Secret reports-operator gets a new password"},
+		"new": {
+			flags:    "--yes",
+			rotating: false,
+			writes:   true,
+			says:     "every server has the new password of kubectl_mssql",
+		},
+		"dry run": {
+			flags:    "--dry-run=client",
+			rotating: false,
+			writes:   false,
+			says:     "Secret reports-operator gets a new password",
+		},
 		"in progress": {flags: "--wait=false", rotating: true, writes: false, says: "already in progress"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -25,11 +25,13 @@ type intent struct {
 	plan *Plan
 }
 
-// Intend declares a change that can disturb running work, and looks for that work, so that the plan says what happens to it.
+// Intend declares a change that can disturb running work, and looks for that work, so that the plan says
+// what happens to it.
 // It returns a Conflict error if the work refuses the change.
 func (c *Call) Intend(ctx context.Context, change running.Change) error {
 	c.intent = intent{change: change}
-	if change.Kind != running.Pause && change.Kind != running.Failover { // a pause stops no server, and a failover has no time
+	// a pause stops no server, and a failover has no time
+	if change.Kind != running.Pause && change.Kind != running.Failover {
 		c.readWork(ctx)
 	}
 	return c.refusal(change)
@@ -115,7 +117,8 @@ func (c *Call) AddRunning(p *Plan) {
 		case running.Interrupts:
 			p.Add("running", "%s; this interrupts it: %s", text, v.Reason)
 		case running.Waits:
-			p.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s", text, humanize.Duration(v.Limit), v.Reason, c.override(w))
+			p.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
+				text, humanize.Duration(v.Limit), v.Reason, c.override(w))
 		case running.GoesOn, running.Refused:
 			p.Add("running", "%s", text)
 		}

@@ -21,7 +21,11 @@ func erp(server, reason string) *v1alpha1.SQLServerDatabase {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "erp", UID: "d1"},
 	}
 	d.Spec.ServerRef.Name = server
-	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason}}
+	d.Status.Conditions = []metav1.Condition{{
+		Type:   v1alpha1.ConditionReady,
+		Status: metav1.ConditionFalse,
+		Reason: reason,
+	}}
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{ID: "w1", Phase: v1alpha1.RestoreRunning, Replica: server + "-0"}
 	switch reason {
 	case v1alpha1.ReasonImporting:
@@ -83,7 +87,10 @@ func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 
 func TestRunning_NoRequestHoldsUpAFailoverAfterAFailure(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []v1alpha1.RequestKind{v1alpha1.RequestRestart, v1alpha1.RequestRotatePassword, v1alpha1.RequestNamedBackup, v1alpha1.RequestCutover, "of-a-later-release"} {
+	for _, kind := range []v1alpha1.RequestKind{
+		v1alpha1.RequestRestart, v1alpha1.RequestRotatePassword, v1alpha1.RequestNamedBackup, v1alpha1.RequestCutover,
+		"of-a-later-release",
+	} {
 		a := clitest.Start(t)
 		a.Add(t, sales(silent(0), order(v1alpha1.Request{ID: "r1", Kind: kind})))
 		operator(t, a)
@@ -95,14 +102,21 @@ func TestRunning_AFailoverAsksNoSilentPrimaryForAnEstimate(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(silent(0)))
-	if got := quiet(t, a, "failover", "sales", "--to", "sales-1", "--dry-run"); strings.Contains(got.String(), "redo time") {
+	if got := quiet(
+		t, a, "failover", "sales", "--to", "sales-1", "--dry-run",
+	); strings.Contains(got.String(), "redo time") {
 		t.Error(got)
 	}
 }
 
 func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 	t.Parallel()
-	stray := metav1.Condition{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonFilesOutsideVolumes, Message: "/tmp/a.mdf"}
+	stray := metav1.Condition{
+		Type:    v1alpha1.ConditionConfigured,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonFilesOutsideVolumes,
+		Message: "/tmp/a.mdf",
+	}
 	a := clitest.Start(t)
 	g := sales()
 	i := reports()
@@ -130,13 +144,37 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		// left is whether the object exists afterwards, and asks whether it still asks for the work.
 		left, asks bool
 	}{
-		"an import":              {reason: v1alpha1.ReasonImporting},
-		"a restore":              {reason: v1alpha1.ReasonRestoring},
-		"a replacement":          {reason: v1alpha1.ReasonReplacing, left: true},
-		"an object from before":  {reason: v1alpha1.ReasonRestoring, edit: func(d *database) { d.Status.Found = true }, code: exit.OK, left: true, asks: false},
-		"an object that drops":   {reason: v1alpha1.ReasonImporting, edit: func(d *database) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }, code: exit.OK, left: true, asks: false},
-		"a restore that is over": {reason: v1alpha1.ReasonRestoring, edit: func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone }, code: exit.OK, left: true, asks: true},
-		"after the swap":         {reason: v1alpha1.ReasonReplacing, edit: func(d *database) { d.Status.Replacement.Stage = "Open" }, code: exit.Refused, left: true, asks: true},
+		"an import":     {reason: v1alpha1.ReasonImporting},
+		"a restore":     {reason: v1alpha1.ReasonRestoring},
+		"a replacement": {reason: v1alpha1.ReasonReplacing, left: true},
+		"an object from before": {
+			reason: v1alpha1.ReasonRestoring,
+			edit:   func(d *database) { d.Status.Found = true },
+			code:   exit.OK,
+			left:   true,
+			asks:   false,
+		},
+		"an object that drops": {
+			reason: v1alpha1.ReasonImporting,
+			edit:   func(d *database) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete },
+			code:   exit.OK,
+			left:   true,
+			asks:   false,
+		},
+		"a restore that is over": {
+			reason: v1alpha1.ReasonRestoring,
+			edit:   func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone },
+			code:   exit.OK,
+			left:   true,
+			asks:   true,
+		},
+		"after the swap": {
+			reason: v1alpha1.ReasonReplacing,
+			edit:   func(d *database) { d.Status.Replacement.Stage = "Open" },
+			code:   exit.Refused,
+			left:   true,
+			asks:   true,
+		},
 	} {
 		a := clitest.Start(t)
 		d := erp("sales", c.reason)
@@ -183,7 +221,10 @@ func TestRunning_TwoCommandsCanBePastedAsOneLine(t *testing.T) {
 
 func TestRunning_AFailoverNamesItsTarget(t *testing.T) {
 	t.Parallel()
-	for target, text := range map[string]string{"": "a failover to the best candidate", "sales-1": "a failover to sales-1"} {
+	for target, text := range map[string]string{
+		"":        "a failover to the best candidate",
+		"sales-1": "a failover to sales-1",
+	} {
 		a := clitest.Start(t)
 		a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: target})))
 		says(t, quiet(t, a, "status", "sales"), exit.OK, text)
@@ -202,7 +243,9 @@ func TestRunning_PlansNameAnUploadThatHasNoObjectYet(t *testing.T) {
 		words := strings.Fields(args + " --dry-run")
 		a.Add(t, sales())
 		a.Add(t, reports())
-		a.Page(words[1]+"-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+words[1]+`-0","uploading":true}`)
+		a.Page(
+			words[1]+"-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+words[1]+`-0","uploading":true}`,
+		)
 		says(t, quiet(t, a, words...), exit.OK, "files for an import are being sent to "+text)
 	}
 }

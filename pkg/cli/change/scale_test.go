@@ -16,7 +16,8 @@ import (
 func joins(t *testing.T, a *clitest.API) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		var g v1alpha1.SQLServerAvailabilityGroup
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil || u.GetKind() != "SQLServerAvailabilityGroup" {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil ||
+			u.GetKind() != "SQLServerAvailabilityGroup" {
 			return
 		}
 		for i := len(g.Status.ReplicaStatuses); i < len(g.Spec.Replicas); i++ {
@@ -51,15 +52,106 @@ func TestAGroupGetsMoreReplicas(t *testing.T) {
 		count int
 		last  v1alpha1.AGReplicaSpec
 	}{
-		"not asked":    {group: nil, args: "scale sales --replicas 4", code: exit.NotConfirmed, says: "scale sales --replicas 3", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"two more":     {group: nil, args: "scale sales --replicas 5 --yes", code: exit.OK, says: "scaled to 5 replicas, all caught up", count: 5, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"far away":     {group: nil, args: "scale sales --replicas 4 --async --yes", code: exit.OK, says: "sales-3: asynchronous", count: 4, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual}},
-		"no witness":   {group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness}, args: "scale sales --replicas 4 --yes", code: exit.OK, says: "scaled to 4 replicas", count: 4, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true}},
-		"so already":   {group: nil, args: "scale sales --replicas 3", code: exit.OK, says: "already has 3 replicas", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"too many":     {group: nil, args: "scale sales --replicas 10 --yes", code: exit.Usage, says: "1 to 9", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"none said":    {group: nil, args: "scale sales", code: exit.Usage, says: "--replicas", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"paused":       {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, args: "scale sales --replicas 4 --yes", code: exit.Refused, says: "resume sales", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"a trial only": {group: nil, args: "scale sales --replicas 4 --dry-run=server", code: exit.OK, says: "", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"not asked": {
+			group: nil,
+			args:  "scale sales --replicas 4",
+			code:  exit.NotConfirmed,
+			says:  "scale sales --replicas 3",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"two more": {
+			group: nil,
+			args:  "scale sales --replicas 5 --yes",
+			code:  exit.OK,
+			says:  "scaled to 5 replicas, all caught up",
+			count: 5,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"far away": {
+			group: nil,
+			args:  "scale sales --replicas 4 --async --yes",
+			code:  exit.OK,
+			says:  "sales-3: asynchronous",
+			count: 4,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.AsynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverManual,
+			},
+		},
+		"no witness": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness},
+			args:  "scale sales --replicas 4 --yes",
+			code:  exit.OK,
+			says:  "scaled to 4 replicas",
+			count: 4,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode:  v1alpha1.SynchronousCommit,
+				FailoverMode:      v1alpha1.FailoverAutomatic,
+				ReadableSecondary: true,
+			},
+		},
+		"so already": {
+			group: nil,
+			args:  "scale sales --replicas 3",
+			code:  exit.OK,
+			says:  "already has 3 replicas",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"too many": {
+			group: nil,
+			args:  "scale sales --replicas 10 --yes",
+			code:  exit.Usage,
+			says:  "1 to 9",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"none said": {
+			group: nil,
+			args:  "scale sales",
+			code:  exit.Usage,
+			says:  "--replicas",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"paused": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			args:  "scale sales --replicas 4 --yes",
+			code:  exit.Refused,
+			says:  "resume sales",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
+		"a trial only": {
+			group: nil,
+			args:  "scale sales --replicas 4 --dry-run=server",
+			code:  exit.OK,
+			says:  "",
+			count: 3,
+			last: v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -71,7 +163,9 @@ func TestAGroupGetsMoreReplicas(t *testing.T) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
 			var g v1alpha1.SQLServerAvailabilityGroup
-			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Get(groups, "prod", "sales").Object, &g); err != nil {
+			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
+				a.Get(groups, "prod", "sales").Object, &g,
+			); err != nil {
 				t.Fatal(err)
 			}
 			if n := len(g.Spec.Replicas); n != c.count || g.Spec.Replicas[n-1] != c.last {

@@ -17,7 +17,13 @@ func recordReplicas(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Status.Memory = &v1alpha1.MemoryStatus{}
 	for i, r := range g.Spec.Replicas {
 		g.Status.Memory.Replicas = append(g.Status.Memory.Replicas,
-			v1alpha1.KnownReplica{Replica: g.ReplicaName(i), DisplayName: r.Name, AvailabilityMode: r.AvailabilityMode, FailoverMode: r.FailoverMode, Generation: 1})
+			v1alpha1.KnownReplica{
+				Replica:          g.ReplicaName(i),
+				DisplayName:      r.Name,
+				AvailabilityMode: r.AvailabilityMode,
+				FailoverMode:     r.FailoverMode,
+				Generation:       1,
+			})
 	}
 }
 
@@ -25,7 +31,8 @@ func recordReplicas(g *v1alpha1.SQLServerAvailabilityGroup) {
 func removes(t *testing.T, a *clitest.API, before v1alpha1.SQLServerAvailabilityGroupSpec) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		var g v1alpha1.SQLServerAvailabilityGroup
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil || g.Status.Memory == nil {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil ||
+			g.Status.Memory == nil {
 			return
 		}
 		if len(g.Spec.Replicas) != len(before.Replicas) || g.Spec.PreferredPrimary != before.PreferredPrimary {
@@ -58,30 +65,149 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 		// spec and has are the numbers of replicas afterwards.
 		spec, has int
 	}{
-		"not asked":               {change: func(G) {}, args: "2", code: exit.NotConfirmed, says: "sales-2 (synchronized); its volume of 10Gi is retained downtime none", spec: 3, has: 3},
-		"one fewer":               {change: func(G) {}, args: "2 --yes", code: exit.OK, says: "sales-2 removed; its volumes are kept", spec: 2, has: 2},
-		"the last copy":           {change: func(G) {}, args: "1 --yes", code: exit.NotConfirmed, says: "none: sales-0 is the only copy", spec: 3, has: 3},
-		"the last copy, typed":    {change: func(G) {}, args: "1 --yes --confirm sales", code: exit.OK, says: "scaled to 1 replica", spec: 1, has: 1},
-		"a trial":                 {change: func(G) {}, args: "2 --dry-run=server", code: exit.OK, says: "2 of 2 voters", spec: 3, has: 3},
-		"as a document":           {change: func(G) {}, args: "2 --yes -o json", code: exit.OK, says: `"removed": [ "sales-2" ]`, spec: 2, has: 2},
-		"the primary":             {change: func(g G) { g.Status.PrimaryReplica = "sales-2" }, args: "2", code: exit.NotConfirmed, says: "one switchover: writes stop", spec: 3, has: 3},
-		"the preferred primary":   {change: func(g G) { g.Spec.PreferredPrimary = "sales-2" }, args: "2 --yes", code: exit.OK, says: "preferredPrimary is sales-2", spec: 2, has: 2},
-		"a preferred primary":     {change: func(g G) { g.Spec.PreferredPrimaries = []string{"sales-2", "sales-0"} }, args: "2 --yes", code: exit.OK, says: "preferredPrimaries loses sales-2", spec: 2, has: 2},
-		"durability Required":     {change: func(g G) { g.Spec.Durability = v1alpha1.DurabilityRequired }, args: "2", code: exit.NotConfirmed, says: "blocked whenever one replica is down", spec: 3, has: 3},
-		"too few for the commits": {change: func(g G) { g.Spec.RequiredSynchronizedSecondariesToCommit = &two }, args: "2 --yes", code: exit.Refused, says: "ToCommit to 1 or less", spec: 3, has: 3},
-		"an operator 0.2.0":       {change: func(g G) { g.Status.Memory = nil }, args: "2 --yes", code: exit.Incompatible, says: "0.3.0", spec: 3, has: 3},
-		"an old manifest":         {change: oldManifest, args: "1 --yes --confirm sales", code: exit.OK, says: "from 3 to 1 replica", spec: 1, has: 1},
-		"an old manifest, partly": {change: oldManifest, args: "2 --yes", code: exit.OK, says: "from 3 to 2 replicas", spec: 2, has: 2},
-		"an old manifest, undone": {change: oldManifest, args: "3", code: exit.OK, says: "lists sales-1 and sales-2 again", spec: 3, has: 3},
-		"a witness beside the primary alone": {change: func(g G) {
-			g.Spec.Replicas = g.Spec.Replicas[:2]
-			g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
-			recordReplicas(g)
-		}, args: "1 --yes --confirm sales", code: exit.Refused, says: "needs two synchronous replicas", spec: 2, has: 2},
-		"reordered": {change: func(g G) {
-			g.Status.Memory.Replicas[2].DisplayName = "c"
-			g.Spec.Replicas[1].Name = "c"
-		}, args: "2 --yes", code: exit.Refused, says: `"c" was replicas[2]`, spec: 3, has: 3},
+		"not asked": {
+			change: func(G) {},
+			args:   "2",
+			code:   exit.NotConfirmed,
+			says:   "sales-2 (synchronized); its volume of 10Gi is retained downtime none",
+			spec:   3,
+			has:    3,
+		},
+		"one fewer": {
+			change: func(G) {},
+			args:   "2 --yes",
+			code:   exit.OK,
+			says:   "sales-2 removed; its volumes are kept",
+			spec:   2,
+			has:    2,
+		},
+		"the last copy": {
+			change: func(G) {},
+			args:   "1 --yes",
+			code:   exit.NotConfirmed,
+			says:   "none: sales-0 is the only copy",
+			spec:   3,
+			has:    3,
+		},
+		"the last copy, typed": {
+			change: func(G) {},
+			args:   "1 --yes --confirm sales",
+			code:   exit.OK,
+			says:   "scaled to 1 replica",
+			spec:   1,
+			has:    1,
+		},
+		"a trial": {
+			change: func(G) {},
+			args:   "2 --dry-run=server",
+			code:   exit.OK,
+			says:   "2 of 2 voters",
+			spec:   3,
+			has:    3,
+		},
+		"as a document": {
+			change: func(G) {},
+			args:   "2 --yes -o json",
+			code:   exit.OK,
+			says:   `"removed": [ "sales-2" ]`,
+			spec:   2,
+			has:    2,
+		},
+		"the primary": {
+			change: func(g G) { g.Status.PrimaryReplica = "sales-2" },
+			args:   "2",
+			code:   exit.NotConfirmed,
+			says:   "one switchover: writes stop",
+			spec:   3,
+			has:    3,
+		},
+		"the preferred primary": {
+			change: func(g G) { g.Spec.PreferredPrimary = "sales-2" },
+			args:   "2 --yes",
+			code:   exit.OK,
+			says:   "preferredPrimary is sales-2",
+			spec:   2,
+			has:    2,
+		},
+		"a preferred primary": {
+			change: func(g G) { g.Spec.PreferredPrimaries = []string{"sales-2", "sales-0"} },
+			args:   "2 --yes",
+			code:   exit.OK,
+			says:   "preferredPrimaries loses sales-2",
+			spec:   2,
+			has:    2,
+		},
+		"durability Required": {
+			change: func(g G) { g.Spec.Durability = v1alpha1.DurabilityRequired },
+			args:   "2",
+			code:   exit.NotConfirmed,
+			says:   "blocked whenever one replica is down",
+			spec:   3,
+			has:    3,
+		},
+		"too few for the commits": {
+			change: func(g G) { g.Spec.RequiredSynchronizedSecondariesToCommit = &two },
+			args:   "2 --yes",
+			code:   exit.Refused,
+			says:   "ToCommit to 1 or less",
+			spec:   3,
+			has:    3,
+		},
+		"an operator 0.2.0": {
+			change: func(g G) { g.Status.Memory = nil },
+			args:   "2 --yes",
+			code:   exit.Incompatible,
+			says:   "0.3.0",
+			spec:   3,
+			has:    3,
+		},
+		"an old manifest": {
+			change: oldManifest,
+			args:   "1 --yes --confirm sales",
+			code:   exit.OK,
+			says:   "from 3 to 1 replica",
+			spec:   1,
+			has:    1,
+		},
+		"an old manifest, partly": {
+			change: oldManifest,
+			args:   "2 --yes",
+			code:   exit.OK,
+			says:   "from 3 to 2 replicas",
+			spec:   2,
+			has:    2,
+		},
+		"an old manifest, undone": {
+			change: oldManifest,
+			args:   "3",
+			code:   exit.OK,
+			says:   "lists sales-1 and sales-2 again",
+			spec:   3,
+			has:    3,
+		},
+		"a witness beside the primary alone": {
+			change: func(g G) {
+				g.Spec.Replicas = g.Spec.Replicas[:2]
+				g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
+				recordReplicas(g)
+			},
+			args: "1 --yes --confirm sales",
+			code: exit.Refused,
+			says: "needs two synchronous replicas",
+			spec: 2,
+			has:  2,
+		},
+		"reordered": {
+			change: func(g G) {
+				g.Status.Memory.Replicas[2].DisplayName = "c"
+				g.Spec.Replicas[1].Name = "c"
+			},
+			args: "2 --yes",
+			code: exit.Refused,
+			says: `"c" was replicas[2]`,
+			spec: 3,
+			has:  3,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -94,14 +220,19 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
 			var g v1alpha1.SQLServerAvailabilityGroup
-			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Get(groups, "prod", "sales").Object, &g); err != nil {
+			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
+				a.Get(groups, "prod", "sales").Object, &g,
+			); err != nil {
 				t.Fatal(err)
 			}
 			if len(before.Spec.PreferredPrimaries) > 0 && strings.Join(g.Spec.PreferredPrimaries, " ") != "sales-0" {
 				t.Errorf("preferred are %v, want the one that stays", g.Spec.PreferredPrimaries)
 			}
-			if len(g.Spec.Replicas) != c.spec || len(g.Replicas()) != c.has || (c.has < 3 && g.Spec.PreferredPrimary != "") {
-				t.Errorf("the spec has %d replicas, and the group %d; preferred %q", len(g.Spec.Replicas), len(g.Replicas()), g.Spec.PreferredPrimary)
+			if len(g.Spec.Replicas) != c.spec ||
+				len(g.Replicas()) != c.has ||
+				(c.has < 3 && g.Spec.PreferredPrimary != "") {
+				t.Errorf("the spec has %d replicas, and the group %d; preferred %q",
+					len(g.Spec.Replicas), len(g.Replicas()), g.Spec.PreferredPrimary)
 			}
 		})
 	}
@@ -127,7 +258,9 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 		a := clitest.Start(t)
 		a.Add(t, g)
 		got := quiet(t, a, "fence", "on", "sales", c.target, "--dry-run")
-		if got.code != c.code || (c.code == exit.Refused && !strings.Contains(strings.Join(strings.Fields(got.String()), " "), "the removal of sales-2")) {
+		if got.code != c.code ||
+			(c.code == exit.Refused &&
+				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), "the removal of sales-2")) {
 			t.Errorf("%s: want exit %d\n%s", name, c.code, got)
 		}
 	}

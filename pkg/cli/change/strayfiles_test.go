@@ -12,7 +12,9 @@ import (
 )
 
 var filesOutsideVolumes = metav1.Condition{
-	Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonFilesOutsideVolumes,
+	Type:    v1alpha1.ConditionConfigured,
+	Status:  metav1.ConditionFalse,
+	Reason:  v1alpha1.ReasonFilesOutsideVolumes,
 	Message: "/tmp/a.mdf",
 }
 

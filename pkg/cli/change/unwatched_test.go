@@ -23,7 +23,10 @@ func TestATimeoutSaysThatTheOperatorHasNotResponded(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, sales())
 			got := quiet(t, a, append(strings.Fields(args), "--timeout", "300ms")...)
-			if got.code != exit.Timeout || !strings.Contains(got.errOut, "the operator has not responded; see whether it runs: kubectl mssql check sales") || !strings.Contains(got.errOut, says) {
+			if got.code != exit.Timeout ||
+				!strings.Contains(got.errOut,
+					"the operator has not responded; see whether it runs: kubectl mssql check sales") ||
+				!strings.Contains(got.errOut, says) {
 				t.Errorf("want %q\n%s", says, got)
 			}
 		})
@@ -40,7 +43,10 @@ func TestAnExpiredTokenEndsTheWatchingAndNotTheOperation(t *testing.T) {
 			a.Refuse("get", groups, status)
 		}()
 		got := quiet(t, a, "failover", "sales", "--yes", "-o", "json", "--timeout", "10s")
-		if got.code != code || !strings.Contains(got.errOut, "the request was sent") || !strings.Contains(got.errOut, "kubectl mssql status sales -w") || !strings.Contains(got.out, `"result": "Running"`) {
+		if got.code != code ||
+			!strings.Contains(got.errOut, "the request was sent") ||
+			!strings.Contains(got.errOut, "kubectl mssql status sales -w") ||
+			!strings.Contains(got.out, `"result": "Running"`) {
 			t.Errorf("%d: want exit %d\n%s", status, code, got)
 		}
 	}

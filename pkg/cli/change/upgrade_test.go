@@ -18,12 +18,15 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		"failover sales --to sales-2 --yes":     {code: exit.NotConfirmed, says: noWayBack},
-		"failover sales --dry-run=client":       {code: exit.OK, says: `"target":"sales-1"`},
-		"restart sales sales-0 --yes":           {code: exit.Refused, says: "a switchover to it cannot be undone"},
-		"restart reports --yes":                 {code: exit.NotConfirmed, says: noWayBack},
-		"restart reports --dry-run=client":      {code: exit.OK, says: `"upgrade":true`},
-		"status sales":                          {code: exit.OK, says: "sales-2 runs 17.0.1000.7 (not readable until the primary is upgraded)"},
+		"failover sales --to sales-2 --yes": {code: exit.NotConfirmed, says: noWayBack},
+		"failover sales --dry-run=client":   {code: exit.OK, says: `"target":"sales-1"`},
+		"restart sales sales-0 --yes":       {code: exit.Refused, says: "a switchover to it cannot be undone"},
+		"restart reports --yes":             {code: exit.NotConfirmed, says: noWayBack},
+		"restart reports --dry-run=client":  {code: exit.OK, says: `"upgrade":true`},
+		"status sales": {
+			code: exit.OK,
+			says: "sales-2 runs 17.0.1000.7 (not readable until the primary is upgraded)",
+		},
 		"restart sales sales-1 --dry-run":       {code: exit.OK, says: "no confirmation needed"},
 		"failover sales --to sales-1 --dry-run": {code: exit.OK, says: "would promote sales-1"},
 	} {
@@ -38,7 +41,8 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 		}))
 		got := quiet(t, a, strings.Fields(args)...)
 		text := oneLine(got.out + got.errOut)
-		if _, readers, _ := strings.Cut(got.out, "to read "); args == "status sales" && !strings.Contains(readers, "-> sales-1\n") {
+		if _, readers, _ := strings.Cut(got.out, "to read "); args == "status sales" &&
+			!strings.Contains(readers, "-> sales-1\n") {
 			t.Errorf("status names an upgraded secondary as a reader\n%s", got)
 		}
 		if (got.code != c.code && args != "status sales") || !strings.Contains(text, c.says) || len(a.Writes()) > 0 ||
@@ -56,11 +60,16 @@ func TestYesIsEnoughForAnUpgradeThatTheOperatorWouldMakeItself(t *testing.T) {
 	}))
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		if q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); q != nil {
-			_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": q.ID, "result": v1alpha1.RequestRunning}, "status", "lastRequest")
+			_ = unstructured.SetNestedMap(u.Object, map[string]any{
+				"id":     q.ID,
+				"result": v1alpha1.RequestRunning,
+			}, "status", "lastRequest")
 		}
 	})
 	got := quiet(t, a, "failover", "sales", "--to", "sales-2", "--yes", "--wait=false")
-	if got.code != exit.OK || !strings.Contains(annotations(a)[v1alpha1.AnnotationRequest], "sales-2") || !strings.Contains(oneLine(got.errOut), "cannot open the databases again") {
+	if got.code != exit.OK ||
+		!strings.Contains(annotations(a)[v1alpha1.AnnotationRequest], "sales-2") ||
+		!strings.Contains(oneLine(got.errOut), "cannot open the databases again") {
 		t.Errorf("want the request to be sent after a plan that names the upgrade\n%s", got)
 	}
 }

@@ -47,14 +47,37 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Set: []string{"sales-0", "sales-1", "sales-2"}}
 	g.Status.Authority = &v1alpha1.AuthorityStatus{Holder: "sales-0", Epoch: 3}
 	g.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRolloutComplete, ObservedGeneration: 4},
-		{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonResizeComplete, ObservedGeneration: 4},
+		{
+			Type:               v1alpha1.ConditionRollingChange,
+			Status:             metav1.ConditionFalse,
+			Reason:             v1alpha1.ReasonRolloutComplete,
+			ObservedGeneration: 4,
+		},
+		{
+			Type:               v1alpha1.ConditionStorageResizing,
+			Status:             metav1.ConditionFalse,
+			Reason:             v1alpha1.ReasonResizeComplete,
+			ObservedGeneration: 4,
+		},
 	}
 	for i := range 3 {
-		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
-		r := v1alpha1.ReplicaStatus{Name: fmt.Sprintf("sales-%d", i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized",
-			SynchronizationState: "SYNCHRONIZED", Connected: true, Reachable: true, Ready: true, SequenceNumber: 77, FailoverReady: true,
-			Volume: &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}}
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
+			AvailabilityMode: v1alpha1.SynchronousCommit,
+			FailoverMode:     v1alpha1.FailoverAutomatic,
+		})
+		r := v1alpha1.ReplicaStatus{
+			Name:                 fmt.Sprintf("sales-%d", i),
+			Role:                 "SECONDARY",
+			AvailabilityMode:     v1alpha1.SynchronousCommit,
+			State:                "synchronized",
+			SynchronizationState: "SYNCHRONIZED",
+			Connected:            true,
+			Reachable:            true,
+			Ready:                true,
+			SequenceNumber:       77,
+			FailoverReady:        true,
+			Volume:               &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"},
+		}
 		if i == 0 {
 			r.Role = "PRIMARY"
 			r.State = "online"
@@ -103,7 +126,10 @@ func order(q v1alpha1.Request) func(*v1alpha1.SQLServerAvailabilityGroup) {
 
 // paused by a person, and the operator has seen it.
 func paused(g *v1alpha1.SQLServerAvailabilityGroup) {
-	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true", v1alpha1.AnnotationPauseNote: `{"by":"alice","reason":"disk"}`}
+	g.Annotations = map[string]string{
+		v1alpha1.AnnotationPaused:    "true",
+		v1alpha1.AnnotationPauseNote: `{"by":"alice","reason":"disk"}`,
+	}
 	g.Status.Phase = v1alpha1.PhasePaused
 }
 
@@ -171,7 +197,12 @@ func operator(t *testing.T, a *clitest.API) {
 
 func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if q, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil {
-		g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: v1alpha1.RequestDone}
+		g.Status.LastRequest = &v1alpha1.LastRequestStatus{
+			ID:     q.ID,
+			Kind:   string(q.Kind),
+			Target: q.Target,
+			Result: v1alpha1.RequestDone,
+		}
 		if q.Kind == v1alpha1.RequestFailover {
 			to := q.Target
 			if to == "" {
@@ -179,9 +210,16 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			}
 			g.Status.LastRequest.Target = to
 			g.Status.PrimaryReplica = to
-			g.Status.History = []v1alpha1.RoleChange{{Kind: "planned", From: "sales-0", To: to, RequestID: q.ID, Result: "done",
-				StartedAt: metav1.NewTime(began), CompletedAt: metav1.NewTime(began.Add(4 * time.Second)),
-				Timeline: []v1alpha1.TimelineEntry{{At: metav1.NewTime(began), What: "sales-0 is offline"}}}}
+			g.Status.History = []v1alpha1.RoleChange{{
+				Kind:        "planned",
+				From:        "sales-0",
+				To:          to,
+				RequestID:   q.ID,
+				Result:      "done",
+				StartedAt:   metav1.NewTime(began),
+				CompletedAt: metav1.NewTime(began.Add(4 * time.Second)),
+				Timeline:    []v1alpha1.TimelineEntry{{At: metav1.NewTime(began), What: "sales-0 is offline"}},
+			}}
 		}
 	}
 	g.Status.Phase = v1alpha1.PhaseHealthy
@@ -218,7 +256,10 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			r.Reachable = true
 			r.Ready = true
 		}
-		r.Volume = &v1alpha1.VolumeStatus{Requested: g.Spec.Storage.DataVolumeSize.String(), Capacity: g.Spec.Storage.DataVolumeSize.String()}
+		r.Volume = &v1alpha1.VolumeStatus{
+			Requested: g.Spec.Storage.DataVolumeSize.String(),
+			Capacity:  g.Spec.Storage.DataVolumeSize.String(),
+		}
 	}
 	g.Status.ObservedGeneration = g.Generation
 	for i := range g.Status.Conditions {
@@ -243,55 +284,287 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		// says must stand on standard error.
 		says string
 	}{
-		"a restart without a terminal": {group: nil, term: terminal{}, args: "restart sales", code: exit.NotConfirmed, says: "--yes"},
-		"a piped y is never read":      {group: nil, term: terminal{in: strings.NewReader("y\n")}, args: "restart sales", code: exit.NotConfirmed, says: "no terminal"},
-		"a restart, declined":          {group: nil, term: terminal{in: strings.NewReader("n\n"), tty: true}, args: "restart sales", code: exit.NotConfirmed, says: "nothing was changed"},
-		"a restart, the input ends":    {group: nil, term: terminal{in: strings.NewReader(""), tty: true}, args: "restart sales", code: exit.NotConfirmed, says: "nothing was changed"},
-		"a restart, agreed to":         {group: nil, term: terminal{in: strings.NewReader("y\n"), tty: true}, args: "restart sales", code: exit.OK, says: "sales-2, then sales-1, then a switchover, then sales-0"},
-		"a restart with --yes":         {group: nil, term: terminal{}, args: "restart sales --yes", code: exit.OK, says: "restarted"},
-		"a restart of the primary":     {group: nil, term: terminal{}, args: "restart sales sales-0", code: exit.NotConfirmed, says: "one switchover"},
-		"a restart that stops writes": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Spec.Replicas[1].FailoverMode, g.Spec.Replicas[2].AvailabilityMode = v1alpha1.FailoverManual, v1alpha1.AsynchronousCommit
-		}, replica(1, refused("R12: its failoverMode is Manual")), replica(2, refused("R12: it is AsynchronousCommit"))},
-			term: terminal{}, args: "restart sales sales-0", code: exit.NotConfirmed, says: "to avoid that, switch over first: kubectl mssql failover sales --to sales-1"},
-		"a restart of a group that nobody moves": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }},
-			term: terminal{}, args: "restart sales --yes", code: exit.OK, says: "writes stop until SQL Server on sales-0 has restarted"},
-		"a restart of a secondary is not asked for": {group: nil, term: terminal{}, args: "restart sales sales-2", code: exit.OK, says: "writes continue"},
-		"a restart of a secondary that writes wait for": {group: append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
-			r.AvailabilityMode = v1alpha1.AsynchronousCommit
-			r.SynchronizationState = "SYNCHRONIZING"
-		})), term: terminal{}, args: "restart sales sales-2", code: exit.NotConfirmed, says: "writes wait up to 15s"},
-		"a fence of a spare secondary": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK, says: "fence off sales sales-2"},
-		"a fence, and what the primary keeps for it": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK,
-			says: "until sales-2 is back, the primary cannot truncate its transaction log: watch its disk space"},
-		"a fence of the primary":                    {group: nil, term: terminal{}, args: "fence on sales sales-0", code: exit.NotConfirmed, says: "a switchover comes first"},
-		"a fence of the primary with --yes":         {group: nil, term: terminal{}, args: "fence on sales sales-0 --yes", code: exit.OK, says: "sales-1 promoted"},
-		"a fence of the last candidate":             {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
-		"a fence of the last candidate, wrong name": {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes --confirm=sales-1", code: exit.NotConfirmed, says: "it must be"},
-		"a fence of the last candidate, named":      {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.OK, says: "no replica can take over"},
-		"a fence of the last candidate, only named": {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --confirm=sales-2", code: exit.NotConfirmed, says: "--yes"},
-		"a fence of the last candidate, typed":      {group: lastCandidate, term: terminal{in: strings.NewReader("sales-2\n"), tty: true}, args: "fence on sales sales-2", code: exit.OK, says: "Type sales-2"},
-		"a fence while nobody is primary": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }},
-			term: terminal{}, args: "fence on sales sales-2 --yes", code: exit.NotConfirmed, says: "failover may stay blocked"},
-		"a planned move": {group: nil, term: terminal{}, args: "failover sales --to sales-1", code: exit.NotConfirmed, says: "loss     none"},
-		"a planned move to a replica that only a person promotes": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
-			term: terminal{}, args: "failover sales --to sales-1", code: exit.NotConfirmed, says: "sales-1 has every commit and can be promoted"},
-		"a planned move with --yes":                  {group: nil, term: terminal{}, args: "failover sales --to sales-1 --yes", code: exit.OK, says: "sales-1 promoted in 4s"},
-		"a planned move by its other name":           {group: nil, term: terminal{}, args: "switchover sales --yes", code: exit.OK, says: "sales-0 is offline"},
-		"a forced move with --yes alone":             {group: nil, term: terminal{}, args: "failover sales --to sales-1 --allow-data-loss --yes", code: exit.NotConfirmed, says: "--confirm=sales"},
-		"a forced move, the name typed":              {group: nil, term: terminal{in: strings.NewReader("sales\n"), tty: true}, args: "failover sales --to sales-1 --allow-data-loss", code: exit.OK, says: "unknown number of acknowledged commits"},
-		"a forced move, the replica typed":           {group: nil, term: terminal{in: strings.NewReader("sales-1\n"), tty: true}, args: "failover sales --to sales-1 --allow-data-loss", code: exit.NotConfirmed, says: "nothing was changed"},
-		"a forced move with a bound, the name given": {group: nil, term: terminal{}, args: "failover sales --to sales-1 --allow-data-loss=30 --confirm=sales", code: exit.OK, says: "up to 30s"},
-		"a forced move beside a primary that may live on": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)}, term: terminal{in: strings.NewReader("sales\n"), tty: true},
-			args: "failover sales --to sales-1 --allow-data-loss", code: exit.OK, says: "sales-0 and sales-2 do not respond: if only the network is down, sales-0 keeps accepting writes beside sales-1"},
-		"larger volumes":            {group: nil, term: terminal{}, args: "resize sales --storage 20Gi", code: exit.NotConfirmed, says: "grows from 10Gi to 20Gi"},
-		"larger volumes with --yes": {group: nil, term: terminal{}, args: "resize sales --storage 20Gi --yes", code: exit.OK, says: "sales resized: storage 20Gi"},
-		"more memory with --yes":    {group: nil, term: terminal{}, args: "resize sales --memory 4Gi --yes", code: exit.OK, says: "SQL Server itself uses up to 3276 MB"},
-		"maintenance":               {group: nil, term: terminal{}, args: "maintenance on sales --reason disk", code: exit.OK, says: "undo kubectl mssql resume sales"},
-		"the end of a maintenance":  {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, term: terminal{}, args: "maintenance off sales", code: exit.OK, says: "was paused by alice (\"disk\")"},
-		"a pause":                   {group: nil, term: terminal{}, args: "pause sales --reason disk", code: exit.OK, says: "undo kubectl mssql resume sales"},
-		"the end of a pause":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, term: terminal{}, args: "resume sales", code: exit.OK, says: "was paused by alice (\"disk\")"},
-		"cpu and memory, agreed to": {group: nil, term: terminal{in: strings.NewReader("yes\n"), tty: true}, args: "resize sales --memory 4Gi --cpu 2", code: exit.OK, says: "one switchover"},
+		"a restart without a terminal": {
+			group: nil,
+			term:  terminal{},
+			args:  "restart sales",
+			code:  exit.NotConfirmed,
+			says:  "--yes",
+		},
+		"a piped y is never read": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("y\n")},
+			args:  "restart sales",
+			code:  exit.NotConfirmed,
+			says:  "no terminal",
+		},
+		"a restart, declined": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("n\n"), tty: true},
+			args:  "restart sales",
+			code:  exit.NotConfirmed,
+			says:  "nothing was changed",
+		},
+		"a restart, the input ends": {
+			group: nil,
+			term:  terminal{in: strings.NewReader(""), tty: true},
+			args:  "restart sales",
+			code:  exit.NotConfirmed,
+			says:  "nothing was changed",
+		},
+		"a restart, agreed to": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("y\n"), tty: true},
+			args:  "restart sales",
+			code:  exit.OK,
+			says:  "sales-2, then sales-1, then a switchover, then sales-0",
+		},
+		"a restart with --yes": {
+			group: nil,
+			term:  terminal{},
+			args:  "restart sales --yes",
+			code:  exit.OK,
+			says:  "restarted",
+		},
+		"a restart of the primary": {
+			group: nil,
+			term:  terminal{},
+			args:  "restart sales sales-0",
+			code:  exit.NotConfirmed,
+			says:  "one switchover",
+		},
+		"a restart that stops writes": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) {
+					g.Spec.Replicas[1].FailoverMode, g.Spec.Replicas[2].AvailabilityMode = v1alpha1.FailoverManual,
+						v1alpha1.AsynchronousCommit
+				},
+				replica(1, refused("R12: its failoverMode is Manual")),
+				replica(2, refused("R12: it is AsynchronousCommit")),
+			},
+			term: terminal{},
+			args: "restart sales sales-0",
+			code: exit.NotConfirmed,
+			says: "to avoid that, switch over first: kubectl mssql failover sales --to sales-1",
+		},
+		"a restart of a group that nobody moves": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone },
+			},
+			term: terminal{},
+			args: "restart sales --yes",
+			code: exit.OK,
+			says: "writes stop until SQL Server on sales-0 has restarted",
+		},
+		"a restart of a secondary is not asked for": {
+			group: nil,
+			term:  terminal{},
+			args:  "restart sales sales-2",
+			code:  exit.OK,
+			says:  "writes continue",
+		},
+		"a restart of a secondary that writes wait for": {
+			group: append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
+				r.AvailabilityMode = v1alpha1.AsynchronousCommit
+				r.SynchronizationState = "SYNCHRONIZING"
+			})),
+			term: terminal{},
+			args: "restart sales sales-2",
+			code: exit.NotConfirmed,
+			says: "writes wait up to 15s",
+		},
+		"a fence of a spare secondary": {
+			group: nil,
+			term:  terminal{},
+			args:  "fence on sales sales-2",
+			code:  exit.OK,
+			says:  "fence off sales sales-2",
+		},
+		"a fence, and what the primary keeps for it": {
+			group: nil,
+			term:  terminal{},
+			args:  "fence on sales sales-2",
+			code:  exit.OK,
+			says:  "until sales-2 is back, the primary cannot truncate its transaction log: watch its disk space",
+		},
+		"a fence of the primary": {
+			group: nil,
+			term:  terminal{},
+			args:  "fence on sales sales-0",
+			code:  exit.NotConfirmed,
+			says:  "a switchover comes first",
+		},
+		"a fence of the primary with --yes": {
+			group: nil,
+			term:  terminal{},
+			args:  "fence on sales sales-0 --yes",
+			code:  exit.OK,
+			says:  "sales-1 promoted",
+		},
+		"a fence of the last candidate": {
+			group: lastCandidate,
+			term:  terminal{},
+			args:  "fence on sales sales-2 --yes",
+			code:  exit.NotConfirmed,
+			says:  "--yes --confirm=sales-2",
+		},
+		"a fence of the last candidate, wrong name": {
+			group: lastCandidate,
+			term:  terminal{},
+			args:  "fence on sales sales-2 --yes --confirm=sales-1",
+			code:  exit.NotConfirmed,
+			says:  "it must be",
+		},
+		"a fence of the last candidate, named": {
+			group: lastCandidate,
+			term:  terminal{},
+			args:  "fence on sales sales-2 --yes --confirm=sales-2",
+			code:  exit.OK,
+			says:  "no replica can take over",
+		},
+		"a fence of the last candidate, only named": {
+			group: lastCandidate,
+			term:  terminal{},
+			args:  "fence on sales sales-2 --confirm=sales-2",
+			code:  exit.NotConfirmed,
+			says:  "--yes",
+		},
+		"a fence of the last candidate, typed": {
+			group: lastCandidate,
+			term:  terminal{in: strings.NewReader("sales-2\n"), tty: true},
+			args:  "fence on sales sales-2",
+			code:  exit.OK,
+			says:  "Type sales-2",
+		},
+		"a fence while nobody is primary": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" },
+			},
+			term: terminal{},
+			args: "fence on sales sales-2 --yes",
+			code: exit.NotConfirmed,
+			says: "failover may stay blocked",
+		},
+		"a planned move": {
+			group: nil,
+			term:  terminal{},
+			args:  "failover sales --to sales-1",
+			code:  exit.NotConfirmed,
+			says:  "loss     none",
+		},
+		"a planned move to a replica that only a person promotes": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
+			term:  terminal{},
+			args:  "failover sales --to sales-1",
+			code:  exit.NotConfirmed,
+			says:  "sales-1 has every commit and can be promoted",
+		},
+		"a planned move with --yes": {
+			group: nil,
+			term:  terminal{},
+			args:  "failover sales --to sales-1 --yes",
+			code:  exit.OK,
+			says:  "sales-1 promoted in 4s",
+		},
+		"a planned move by its other name": {
+			group: nil,
+			term:  terminal{},
+			args:  "switchover sales --yes",
+			code:  exit.OK,
+			says:  "sales-0 is offline",
+		},
+		"a forced move with --yes alone": {
+			group: nil,
+			term:  terminal{},
+			args:  "failover sales --to sales-1 --allow-data-loss --yes",
+			code:  exit.NotConfirmed,
+			says:  "--confirm=sales",
+		},
+		"a forced move, the name typed": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("sales\n"), tty: true},
+			args:  "failover sales --to sales-1 --allow-data-loss",
+			code:  exit.OK,
+			says:  "unknown number of acknowledged commits",
+		},
+		"a forced move, the replica typed": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("sales-1\n"), tty: true},
+			args:  "failover sales --to sales-1 --allow-data-loss",
+			code:  exit.NotConfirmed,
+			says:  "nothing was changed",
+		},
+		"a forced move with a bound, the name given": {
+			group: nil,
+			term:  terminal{},
+			args:  "failover sales --to sales-1 --allow-data-loss=30 --confirm=sales",
+			code:  exit.OK,
+			says:  "up to 30s",
+		},
+		"a forced move beside a primary that may live on": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)},
+			term:  terminal{in: strings.NewReader("sales\n"), tty: true},
+			args:  "failover sales --to sales-1 --allow-data-loss",
+			code:  exit.OK,
+			says: "sales-0 and sales-2 do not respond: if only the network is down, sales-0 keeps accepting writes " +
+				"beside sales-1",
+		},
+		"larger volumes": {
+			group: nil,
+			term:  terminal{},
+			args:  "resize sales --storage 20Gi",
+			code:  exit.NotConfirmed,
+			says:  "grows from 10Gi to 20Gi",
+		},
+		"larger volumes with --yes": {
+			group: nil,
+			term:  terminal{},
+			args:  "resize sales --storage 20Gi --yes",
+			code:  exit.OK,
+			says:  "sales resized: storage 20Gi",
+		},
+		"more memory with --yes": {
+			group: nil,
+			term:  terminal{},
+			args:  "resize sales --memory 4Gi --yes",
+			code:  exit.OK,
+			says:  "SQL Server itself uses up to 3276 MB",
+		},
+		"maintenance": {
+			group: nil,
+			term:  terminal{},
+			args:  "maintenance on sales --reason disk",
+			code:  exit.OK,
+			says:  "undo kubectl mssql resume sales",
+		},
+		"the end of a maintenance": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			term:  terminal{},
+			args:  "maintenance off sales",
+			code:  exit.OK,
+			says:  "was paused by alice (\"disk\")",
+		},
+		"a pause": {
+			group: nil,
+			term:  terminal{},
+			args:  "pause sales --reason disk",
+			code:  exit.OK,
+			says:  "undo kubectl mssql resume sales",
+		},
+		"the end of a pause": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			term:  terminal{},
+			args:  "resume sales",
+			code:  exit.OK,
+			says:  "was paused by alice (\"disk\")",
+		},
+		"cpu and memory, agreed to": {
+			group: nil,
+			term:  terminal{in: strings.NewReader("yes\n"), tty: true},
+			args:  "resize sales --memory 4Gi --cpu 2",
+			code:  exit.OK,
+			says:  "one switchover",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -299,7 +572,10 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			a.Add(t, sales(c.group...))
 			operator(t, a)
 			got := c.term.run(t, a, strings.Fields(c.args)...)
-			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), strings.Join(strings.Fields(c.says), " ")) {
+			if got.code != c.code ||
+				!strings.Contains(
+					strings.Join(strings.Fields(got.errOut), " "), strings.Join(strings.Fields(c.says), " "),
+				) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
 			if wrote := len(a.Writes()) > 0; wrote != (c.code == exit.OK) {
@@ -314,7 +590,10 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 
 func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 	t.Parallel()
-	none := []func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R13: no answer")), replica(2, refused("R12: behind"))}
+	none := []func(*v1alpha1.SQLServerAvailabilityGroup){
+		replica(1, refused("R13: no answer")),
+		replica(2, refused("R12: behind")),
+	}
 	witness := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
 		r := &g.Status.ReplicaStatuses[2]
@@ -329,8 +608,11 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		r.FailoverReady = false
 	})
 	class := func(name string, allow bool) *storagev1.StorageClass {
-		return &storagev1.StorageClass{TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},
-			ObjectMeta: metav1.ObjectMeta{Name: name}, AllowVolumeExpansion: &allow}
+		return &storagev1.StorageClass{
+			TypeMeta:             metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},
+			ObjectMeta:           metav1.ObjectMeta{Name: name},
+			AllowVolumeExpansion: &allow,
+		}
 	}
 	for name, c := range map[string]struct {
 		group []func(*v1alpha1.SQLServerAvailabilityGroup)
@@ -339,68 +621,311 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"no such group":           {group: nil, more: nil, args: "restart other --yes", code: exit.NotFound, says: "no availability group or instance other"},
-		"no such replica":         {group: nil, more: nil, args: "fence on sales sales-7", code: exit.NotFound, says: "sales-0, sales-1, sales-2"},
-		"no such target":          {group: nil, more: nil, args: "failover sales --to sales-7 --yes", code: exit.NotFound, says: "no replica sales-7"},
-		"nobody could take over":  {group: none, more: nil, args: "fence on sales sales-0 --yes", code: exit.Refused, says: "no other replica can take over without data loss"},
-		"restart without anybody": {group: none, more: nil, args: "restart sales --yes", code: exit.Refused, says: "sales-1: R13: no answer"},
-		"restart while a database joins": {group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "ledger", Reason: v1alpha1.ReasonJoining}}
-		}), more: nil, args: "restart sales --yes", code: exit.Refused, says: "database ledger is still joining the group"},
-		"restart while many databases join": {group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			for _, name := range strings.Fields("a b c d e f") {
-				g.Status.OutsideDatabases = append(g.Status.OutsideDatabases, v1alpha1.OutsideDatabase{Name: name, Reason: v1alpha1.ReasonJoining})
-			}
-		}), more: nil, args: "restart sales --yes", code: exit.Refused, says: "database c is still joining the group; and 3 more; sales-1"},
-		"writes that must not wait": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){away, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }}, more: nil,
-			args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "1 of 3 voting replicas"},
-		"durability is Required": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){
-			replica(1, func(r *v1alpha1.ReplicaStatus) { r.SynchronizationState = "NOT SYNCHRONIZING" }),
-			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
-		}, more: nil, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "with durability Required"},
-		"a replica that is being seeded does not count": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){
-			replica(1, unseeded),
-			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
-		}, more: nil, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "with durability Required"},
-		"a witness that is needed": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness, away}, more: nil, args: "fence on sales sales-2 --yes", code: exit.Refused, says: "only 1 of 3 voting replicas would remain"},
-		"a group that was not made": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false }}, more: nil,
-			args: "restart sales --yes", code: exit.Refused, says: "is not initialized yet"},
-		"a restart of a fenced one": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){replica(2, func(r *v1alpha1.ReplicaStatus) { r.Fenced = true })}, more: nil,
-			args: "restart sales sales-2", code: exit.Refused, says: "fence off sales sales-2"},
-		"smaller volumes":   {group: nil, more: nil, args: "resize sales --storage 5Gi --yes", code: exit.Refused, says: "cannot make a volume smaller"},
-		"too little memory": {group: nil, more: nil, args: "resize sales --memory 1Gi --yes", code: exit.Refused, says: "2000 MB"},
-		"no quantity":       {group: nil, more: nil, args: "resize sales --memory lots --yes", code: exit.Usage, says: "must be a quantity above zero"},
-		"nothing to resize": {group: nil, more: nil, args: "resize sales --yes", code: exit.Usage, says: "--storage, --cpu or --memory"},
-		"a class that cannot grow": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n }}, more: class("thick", false),
-			args: "resize sales --storage 20Gi --yes", code: exit.Refused, says: "allowVolumeExpansion"},
-		"a class that is gone": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n }}, more: nil,
-			args: "resize sales --storage 20Gi --yes", code: exit.Refused, says: "no longer exists"},
-		"a forced move without a target": {group: nil, more: nil, args: "failover sales --allow-data-loss --confirm=sales", code: exit.Usage, says: "--to"},
-		"a loss that is no number":       {group: nil, more: nil, args: "failover sales --to sales-1 --allow-data-loss=much", code: exit.Usage, says: "not a number of seconds"},
-		"an unknown dry run":             {group: nil, more: nil, args: "restart sales --dry-run=maybe", code: exit.Usage, says: "client or"},
-		"an unknown format":              {group: nil, more: nil, args: "restart sales -o xml", code: exit.Usage, says: "unknown output format"},
-		"three names":                    {group: nil, more: nil, args: "restart sales a b", code: exit.Usage, says: "expected 1 to 2 arguments (group or instance name, replica), got 3"},
-		"another order is pending": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"})}, more: nil,
-			args: "failover sales --yes", code: exit.Conflict, says: "a restart of sales-1 requested by ann is still in progress"},
-		"restart while nobody is primary": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }}, more: nil,
-			args: "restart sales --yes", code: exit.Refused, says: "there is no primary"},
-		"a move is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, more: nil, args: "fence on sales sales-1", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
-		"another move is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, more: nil, args: "failover sales --to sales-1 --yes", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
-		"a rolling change is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue }}, more: nil,
-			args: "restart sales --yes", code: exit.Conflict, says: "a rollout is in progress"},
-		"a move of a paused group":         {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "failover sales --yes", code: exit.Refused, says: `sales is paused by alice ("disk")`},
-		"a trial of one of a paused group": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "failover sales --dry-run=client", code: exit.Refused, says: "resume sales"},
-		"a restart of a paused group":      {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "restart sales sales-2", code: exit.Refused, says: "resume sales"},
-		"a fence in a paused group":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "fence on sales sales-2", code: exit.Refused, says: "resume sales"},
-		"other sizes of a paused group":    {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "resize sales --memory 4Gi --yes", code: exit.Refused, says: "resume sales"},
-		"a pause during a switchover": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, more: nil, args: "pause sales", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
-		"a word that is no verb": {group: nil, more: nil, args: "maintenance maybe sales", code: exit.Usage, says: "on or off"},
+		"no such group": {
+			group: nil,
+			more:  nil,
+			args:  "restart other --yes",
+			code:  exit.NotFound,
+			says:  "no availability group or instance other",
+		},
+		"no such replica": {
+			group: nil,
+			more:  nil,
+			args:  "fence on sales sales-7",
+			code:  exit.NotFound,
+			says:  "sales-0, sales-1, sales-2",
+		},
+		"no such target": {
+			group: nil,
+			more:  nil,
+			args:  "failover sales --to sales-7 --yes",
+			code:  exit.NotFound,
+			says:  "no replica sales-7",
+		},
+		"nobody could take over": {
+			group: none,
+			more:  nil,
+			args:  "fence on sales sales-0 --yes",
+			code:  exit.Refused,
+			says:  "no other replica can take over without data loss",
+		},
+		"restart without anybody": {
+			group: none,
+			more:  nil,
+			args:  "restart sales --yes",
+			code:  exit.Refused,
+			says:  "sales-1: R13: no answer",
+		},
+		"restart while a database joins": {
+			group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "ledger", Reason: v1alpha1.ReasonJoining}}
+			}),
+			more: nil,
+			args: "restart sales --yes",
+			code: exit.Refused,
+			says: "database ledger is still joining the group",
+		},
+		"restart while many databases join": {
+			group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				for _, name := range strings.Fields("a b c d e f") {
+					g.Status.OutsideDatabases = append(g.Status.OutsideDatabases, v1alpha1.OutsideDatabase{
+						Name:   name,
+						Reason: v1alpha1.ReasonJoining,
+					})
+				}
+			}),
+			more: nil,
+			args: "restart sales --yes",
+			code: exit.Refused,
+			says: "database c is still joining the group; and 3 more; sales-1",
+		},
+		"writes that must not wait": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				away,
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
+			},
+			more: nil,
+			args: "fence on sales sales-2 --yes --confirm=sales-2",
+			code: exit.Refused,
+			says: "1 of 3 voting replicas",
+		},
+		"durability is Required": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				replica(1, func(r *v1alpha1.ReplicaStatus) { r.SynchronizationState = "NOT SYNCHRONIZING" }),
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
+			},
+			more: nil,
+			args: "fence on sales sales-2 --yes --confirm=sales-2",
+			code: exit.Refused,
+			says: "with durability Required",
+		},
+		"a replica that is being seeded does not count": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				replica(1, unseeded),
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
+			},
+			more: nil,
+			args: "fence on sales sales-2 --yes --confirm=sales-2",
+			code: exit.Refused,
+			says: "with durability Required",
+		},
+		"a witness that is needed": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness, away},
+			more:  nil,
+			args:  "fence on sales sales-2 --yes",
+			code:  exit.Refused,
+			says:  "only 1 of 3 voting replicas would remain",
+		},
+		"a group that was not made": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false },
+			},
+			more: nil,
+			args: "restart sales --yes",
+			code: exit.Refused,
+			says: "is not initialized yet",
+		},
+		"a restart of a fenced one": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				replica(2, func(r *v1alpha1.ReplicaStatus) { r.Fenced = true }),
+			},
+			more: nil,
+			args: "restart sales sales-2",
+			code: exit.Refused,
+			says: "fence off sales sales-2",
+		},
+		"smaller volumes": {
+			group: nil,
+			more:  nil,
+			args:  "resize sales --storage 5Gi --yes",
+			code:  exit.Refused,
+			says:  "cannot make a volume smaller",
+		},
+		"too little memory": {
+			group: nil,
+			more:  nil,
+			args:  "resize sales --memory 1Gi --yes",
+			code:  exit.Refused,
+			says:  "2000 MB",
+		},
+		"no quantity": {
+			group: nil,
+			more:  nil,
+			args:  "resize sales --memory lots --yes",
+			code:  exit.Usage,
+			says:  "must be a quantity above zero",
+		},
+		"nothing to resize": {
+			group: nil,
+			more:  nil,
+			args:  "resize sales --yes",
+			code:  exit.Usage,
+			says:  "--storage, --cpu or --memory",
+		},
+		"a class that cannot grow": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n },
+			},
+			more: class("thick", false),
+			args: "resize sales --storage 20Gi --yes",
+			code: exit.Refused,
+			says: "allowVolumeExpansion",
+		},
+		"a class that is gone": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n },
+			},
+			more: nil,
+			args: "resize sales --storage 20Gi --yes",
+			code: exit.Refused,
+			says: "no longer exists",
+		},
+		"a forced move without a target": {
+			group: nil,
+			more:  nil,
+			args:  "failover sales --allow-data-loss --confirm=sales",
+			code:  exit.Usage,
+			says:  "--to",
+		},
+		"a loss that is no number": {
+			group: nil,
+			more:  nil,
+			args:  "failover sales --to sales-1 --allow-data-loss=much",
+			code:  exit.Usage,
+			says:  "not a number of seconds",
+		},
+		"an unknown dry run": {
+			group: nil,
+			more:  nil,
+			args:  "restart sales --dry-run=maybe",
+			code:  exit.Usage,
+			says:  "client or",
+		},
+		"an unknown format": {
+			group: nil,
+			more:  nil,
+			args:  "restart sales -o xml",
+			code:  exit.Usage,
+			says:  "unknown output format",
+		},
+		"three names": {
+			group: nil,
+			more:  nil,
+			args:  "restart sales a b",
+			code:  exit.Usage,
+			says:  "expected 1 to 2 arguments (group or instance name, replica), got 3",
+		},
+		"another order is pending": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"}),
+			},
+			more: nil,
+			args: "failover sales --yes",
+			code: exit.Conflict,
+			says: "a restart of sales-1 requested by ann is still in progress",
+		},
+		"restart while nobody is primary": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" },
+			},
+			more: nil,
+			args: "restart sales --yes",
+			code: exit.Refused,
+			says: "there is no primary",
+		},
+		"a move is under way": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.Authority.Operation = &v1alpha1.OperationStatus{
+					ID:     "op",
+					Kind:   "switchover",
+					From:   "sales-0",
+					Target: "sales-2",
+				}
+			}},
+			more: nil,
+			args: "fence on sales sales-1",
+			code: exit.Conflict,
+			says: "switchover from sales-0 to sales-2",
+		},
+		"another move is under way": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.Authority.Operation = &v1alpha1.OperationStatus{
+					ID:     "op",
+					Kind:   "switchover",
+					From:   "sales-0",
+					Target: "sales-2",
+				}
+			}},
+			more: nil,
+			args: "failover sales --to sales-1 --yes",
+			code: exit.Conflict,
+			says: "switchover from sales-0 to sales-2",
+		},
+		"a rolling change is under way": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue },
+			},
+			more: nil,
+			args: "restart sales --yes",
+			code: exit.Conflict,
+			says: "a rollout is in progress",
+		},
+		"a move of a paused group": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			more:  nil,
+			args:  "failover sales --yes",
+			code:  exit.Refused,
+			says:  `sales is paused by alice ("disk")`,
+		},
+		"a trial of one of a paused group": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			more:  nil,
+			args:  "failover sales --dry-run=client",
+			code:  exit.Refused,
+			says:  "resume sales",
+		},
+		"a restart of a paused group": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			more:  nil,
+			args:  "restart sales sales-2",
+			code:  exit.Refused,
+			says:  "resume sales",
+		},
+		"a fence in a paused group": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			more:  nil,
+			args:  "fence on sales sales-2",
+			code:  exit.Refused,
+			says:  "resume sales",
+		},
+		"other sizes of a paused group": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused},
+			more:  nil,
+			args:  "resize sales --memory 4Gi --yes",
+			code:  exit.Refused,
+			says:  "resume sales",
+		},
+		"a pause during a switchover": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.Authority.Operation = &v1alpha1.OperationStatus{
+					ID:     "op",
+					Kind:   "switchover",
+					From:   "sales-0",
+					Target: "sales-2",
+				}
+			}},
+			more: nil,
+			args: "pause sales",
+			code: exit.Conflict,
+			says: "switchover from sales-0 to sales-2",
+		},
+		"a word that is no verb": {
+			group: nil,
+			more:  nil,
+			args:  "maintenance maybe sales",
+			code:  exit.Usage,
+			says:  "on or off",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -424,7 +949,9 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 	t.Parallel()
 	fenced := func(g *v1alpha1.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","by":"ann","reason":"disk","since":"2026-05-06T07:08:09Z"}]`}
+		g.Annotations = map[string]string{
+			v1alpha1.AnnotationFenced: `[{"replica":"sales-2","by":"ann","reason":"disk","since":"2026-05-06T07:08:09Z"}]`,
+		}
 		obey(g)
 	}
 	for name, c := range map[string]struct {
@@ -432,13 +959,37 @@ func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 		args  string
 		says  string
 	}{
-		"it is primary":     {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "failover sales --to sales-0", says: "sales-0 is already the primary"},
-		"it is fenced":      {group: fenced, args: "fence on sales sales-2", says: "fenced by ann at 2026-05-06T07:08:09Z: disk"},
-		"it is not fenced":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "fence off sales sales-2", says: "not fenced"},
-		"it has that size":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resize sales --storage 10Gi", says: "already has these resources"},
-		"it is paused":      {group: paused, args: "pause sales", says: `paused by alice ("disk")`},
-		"it is not paused":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resume sales", says: "not paused"},
-		"the same in bytes": {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resize sales --storage 10240Mi", says: "already has these resources"},
+		"it is primary": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			args:  "failover sales --to sales-0",
+			says:  "sales-0 is already the primary",
+		},
+		"it is fenced": {
+			group: fenced,
+			args:  "fence on sales sales-2",
+			says:  "fenced by ann at 2026-05-06T07:08:09Z: disk",
+		},
+		"it is not fenced": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			args:  "fence off sales sales-2",
+			says:  "not fenced",
+		},
+		"it has that size": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			args:  "resize sales --storage 10Gi",
+			says:  "already has these resources",
+		},
+		"it is paused": {group: paused, args: "pause sales", says: `paused by alice ("disk")`},
+		"it is not paused": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			args:  "resume sales",
+			says:  "not paused",
+		},
+		"the same in bytes": {
+			group: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			args:  "resize sales --storage 10240Mi",
+			says:  "already has these resources",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -476,13 +1027,41 @@ func TestAnOrderIsRefusedWhenTheGroupIsNotWhatItsAuthorSaw(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"nothing that was shown has changed": {change: set("another word", "status", "reason"), code: exit.OK, says: "restarted"},
-		"the primary has moved":              {change: set("sales-1", "status", "primaryReplica"), code: exit.Refused, says: "the primary is now sales-1"},
-		"the spec has changed":               {change: set(int64(5), "metadata", "generation"), code: exit.Refused, says: "its spec has changed"},
-		"somebody ordered something else":    {change: set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", v1alpha1.AnnotationRequest), code: exit.Refused, says: "another request was sent"},
-		"somebody fenced a replica":          {change: set(`[{"replica":"sales-2"}]`, "metadata", "annotations", v1alpha1.AnnotationFenced), code: exit.Refused, says: "a replica was fenced or unfenced"},
-		"somebody paused it":                 {change: set("true", "metadata", "annotations", v1alpha1.AnnotationPaused), code: exit.Refused, says: "it was paused"},
-		"it was made anew":                   {change: set("u2", "metadata", "uid"), code: exit.Refused, says: "recreated"},
+		"nothing that was shown has changed": {
+			change: set("another word", "status", "reason"),
+			code:   exit.OK,
+			says:   "restarted",
+		},
+		"the primary has moved": {
+			change: set("sales-1", "status", "primaryReplica"),
+			code:   exit.Refused,
+			says:   "the primary is now sales-1",
+		},
+		"the spec has changed": {
+			change: set(int64(5), "metadata", "generation"),
+			code:   exit.Refused,
+			says:   "its spec has changed",
+		},
+		"somebody ordered something else": {
+			change: set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", v1alpha1.AnnotationRequest),
+			code:   exit.Refused,
+			says:   "another request was sent",
+		},
+		"somebody fenced a replica": {
+			change: set(`[{"replica":"sales-2"}]`, "metadata", "annotations", v1alpha1.AnnotationFenced),
+			code:   exit.Refused,
+			says:   "a replica was fenced or unfenced",
+		},
+		"somebody paused it": {
+			change: set("true", "metadata", "annotations", v1alpha1.AnnotationPaused),
+			code:   exit.Refused,
+			says:   "it was paused",
+		},
+		"it was made anew": {
+			change: set("u2", "metadata", "uid"),
+			code:   exit.Refused,
+			says:   "recreated",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -508,12 +1087,17 @@ func (f onWrite) Write(p []byte) (int, error) {
 
 func TestAChangeOfTheConfigurationRefusesOnlyWhatDependsOnIt(t *testing.T) {
 	t.Parallel()
-	for command, want := range map[string]exit.Code{"rotate certificates sales": exit.OK, "failover sales": exit.Refused} {
+	for command, want := range map[string]exit.Code{
+		"rotate certificates sales": exit.OK,
+		"failover sales":            exit.Refused,
+	} {
 		a := clitest.Start(t)
 		a.Add(t, sales())
 		meanwhile := sync.OnceFunc(func() {
 			a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
-				later, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(sales(replica(0, func(r *v1alpha1.ReplicaStatus) { r.SequenceNumber++ })))
+				later, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(
+					sales(replica(0, func(r *v1alpha1.ReplicaStatus) { r.SequenceNumber++ })),
+				)
 				u.Object["status"] = later["status"]
 			})
 		})
@@ -532,14 +1116,22 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	operator(t, a)
-	if got := quiet(t, a, "failover", "sales", "--to", "sales-2", "--yes", "--reason", "patch day"); got.code != exit.OK {
+	if got := quiet(
+		t, a, "failover", "sales", "--to", "sales-2", "--yes", "--reason", "patch day",
+	); got.code != exit.OK {
 		t.Fatal(got)
 	}
 	q, err := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
 	if err != nil {
 		t.Fatal(err)
 	}
-	if q.ExpectedPrimary != "sales-0" || q.ExpectedSequence != 77 || q.ResourceVersion == "" || q.Reason != "patch day" || q.At == nil || q.Target != "sales-2" || q.AllowDataLoss {
+	if q.ExpectedPrimary != "sales-0" ||
+		q.ExpectedSequence != 77 ||
+		q.ResourceVersion == "" ||
+		q.Reason != "patch day" ||
+		q.At == nil ||
+		q.Target != "sales-2" ||
+		q.AllowDataLoss {
 		t.Errorf("%+v", q)
 	}
 }
@@ -557,7 +1149,12 @@ func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 			a := clitest.Start(t)
 			q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestKind(c.kind), Target: c.target}
 			a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "first", Kind: c.kind, Target: c.target, Result: v1alpha1.RequestRunning}
+				g.Status.LastRequest = &v1alpha1.LastRequestStatus{
+					ID:     "first",
+					Kind:   c.kind,
+					Target: c.target,
+					Result: v1alpha1.RequestRunning,
+				}
 			}))
 			go func() {
 				// With the second look the first one has its answer.
@@ -618,7 +1215,9 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 				}()
 			}
 			got := terminal{ctx: c.ctx}.run(t, a, strings.Fields(c.args)...)
-			if got.code != c.code || !strings.Contains(got.errOut, "run the same command again or: kubectl mssql status sales -w") || strings.Contains(got.errOut, "failed") {
+			if got.code != c.code ||
+				!strings.Contains(got.errOut, "run the same command again or: kubectl mssql status sales -w") ||
+				strings.Contains(got.errOut, "failed") {
 				t.Errorf("want exit %d\n%s", c.code, got)
 			}
 		})
@@ -659,15 +1258,65 @@ func TestADryRunShowsThePlanAndWritesNothing(t *testing.T) {
 		says  []string
 		asked bool // the API server was asked for its verdict
 	}{
-		"restart":               {args: "restart sales --dry-run", code: exit.OK, says: []string{"one switchover", "sales-2, then sales-1, then a switchover, then sales-0", `"kind":"restart"`, "nothing was changed"}, asked: false},
-		"restart on the server": {args: "restart sales --dry-run=server", code: exit.OK, says: []string{"one switchover", "nothing was changed"}, asked: true},
-		"resize":                {args: "resize sales --memory 4Gi --storage 20Gi --dry-run=client", code: exit.OK, says: []string{"grows from 10Gi to 20Gi", "3276 MB", "one switchover", `"memory":"4Gi"`}, asked: false},
-		"resize on the server":  {args: "resize sales --memory 4Gi --dry-run=server", code: exit.OK, says: []string{"order", "writes stop"}, asked: true},
-		"fence":                 {args: "fence on sales sales-0 --dry-run=server", code: exit.OK, says: []string{"a switchover comes first", "confirmation needed: y, or --yes"}, asked: true},
-		"fence, client":         {args: "fence on sales sales-2 --dry-run", code: exit.OK, says: []string{"no confirmation needed", `"replica":"sales-2"`}, asked: false},
-		"move":                  {args: "failover sales --dry-run", code: exit.OK, says: []string{"sales-1", "can take over without data loss", "would promote sales-1", `"kind":"failover"`}, asked: false},
-		"move on the server":    {args: "failover sales --to sales-2 --dry-run=server", code: exit.OK, says: []string{"would promote sales-2"}, asked: true},
-		"a shrink":              {args: "resize sales --storage 1Gi --dry-run", code: exit.Refused, says: nil, asked: false},
+		"restart": {
+			args: "restart sales --dry-run",
+			code: exit.OK,
+			says: []string{
+				"one switchover",
+				"sales-2, then sales-1, then a switchover, then sales-0",
+				`"kind":"restart"`,
+				"nothing was changed",
+			},
+			asked: false,
+		},
+		"restart on the server": {
+			args:  "restart sales --dry-run=server",
+			code:  exit.OK,
+			says:  []string{"one switchover", "nothing was changed"},
+			asked: true,
+		},
+		"resize": {
+			args:  "resize sales --memory 4Gi --storage 20Gi --dry-run=client",
+			code:  exit.OK,
+			says:  []string{"grows from 10Gi to 20Gi", "3276 MB", "one switchover", `"memory":"4Gi"`},
+			asked: false,
+		},
+		"resize on the server": {
+			args:  "resize sales --memory 4Gi --dry-run=server",
+			code:  exit.OK,
+			says:  []string{"order", "writes stop"},
+			asked: true,
+		},
+		"fence": {
+			args:  "fence on sales sales-0 --dry-run=server",
+			code:  exit.OK,
+			says:  []string{"a switchover comes first", "confirmation needed: y, or --yes"},
+			asked: true,
+		},
+		"fence, client": {
+			args:  "fence on sales sales-2 --dry-run",
+			code:  exit.OK,
+			says:  []string{"no confirmation needed", `"replica":"sales-2"`},
+			asked: false,
+		},
+		"move": {
+			args:  "failover sales --dry-run",
+			code:  exit.OK,
+			says:  []string{"sales-1", "can take over without data loss", "would promote sales-1", `"kind":"failover"`},
+			asked: false,
+		},
+		"move on the server": {
+			args:  "failover sales --to sales-2 --dry-run=server",
+			code:  exit.OK,
+			says:  []string{"would promote sales-2"},
+			asked: true,
+		},
+		"a shrink": {
+			args:  "resize sales --storage 1Gi --dry-run",
+			code:  exit.Refused,
+			says:  nil,
+			asked: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -700,7 +1349,9 @@ func TestASwitchoverIsPossibleWithoutAutomaticFailover(t *testing.T) {
 	off := refused(advice.AutomaticFailoverOff)
 	a.Add(t, sales(replica(1, off), replica(2, off)))
 	got := quiet(t, a, "failover", "sales", "--dry-run")
-	if got.code != exit.OK || !strings.Contains(got.out, "would promote sales-1") || strings.Contains(got.out, "refused  automatic") {
+	if got.code != exit.OK ||
+		!strings.Contains(got.out, "would promote sales-1") ||
+		strings.Contains(got.out, "refused  automatic") {
 		t.Error(got)
 	}
 	if got := quiet(t, a, "status", "sales"); strings.Count(got.out, "no loss") != 2 {
@@ -735,7 +1386,10 @@ func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 			if err := dec.Decode(&doc); err != nil || dec.More() {
 				t.Fatalf("%v, more %v\n%s", err, dec.More(), got)
 			}
-			if got.code != c.code || doc["exitCode"] != float64(c.code) || doc["result"] != c.result || doc["kind"] != "OperationResult" {
+			if got.code != c.code ||
+				doc["exitCode"] != float64(c.code) ||
+				doc["result"] != c.result ||
+				doc["kind"] != "OperationResult" {
 				t.Errorf("want exit %d, %s\n%s", c.code, c.result, got)
 			}
 			for _, key := range []string{"plan", "order", "steps", "replicas"} {
@@ -743,7 +1397,10 @@ func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 					t.Errorf("%s is %v, not a list", key, doc[key])
 				}
 			}
-			for _, key := range []string{"verb", "name", "namespace", "requestID", "from", "to", "reason", "message", "writesDownSeconds", "request"} {
+			for _, key := range []string{
+				"verb", "name", "namespace", "requestID", "from", "to", "reason", "message", "writesDownSeconds",
+				"request",
+			} {
 				if _, ok := doc[key]; !ok {
 					t.Errorf("%s is missing", key)
 				}
@@ -786,23 +1443,32 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 		t.Fatal(got)
 	}
 	list, err := v1alpha1.ParseFenced(annotations(a)[v1alpha1.AnnotationFenced])
-	if err != nil || len(list) != 1 || list[0].Replica != "sales-2" || list[0].Reason != "disk is failing" || list[0].Since == nil {
+	if err != nil ||
+		len(list) != 1 ||
+		list[0].Replica != "sales-2" ||
+		list[0].Reason != "disk is failing" ||
+		list[0].Since == nil {
 		t.Fatalf("%+v, %v", list, err)
 	}
 	listed := quiet(t, a, "fence", "list")
-	if !strings.Contains(listed.out, "prod/sales") || !strings.Contains(listed.out, "disk is failing") || !strings.Contains(listed.out, "fenced") {
+	if !strings.Contains(listed.out, "prod/sales") ||
+		!strings.Contains(listed.out, "disk is failing") ||
+		!strings.Contains(listed.out, "fenced") {
 		t.Error(listed)
 	}
 	if got := quiet(t, a, "fence", "list", "-A", "-o", "name"); strings.TrimSpace(got.out) != "replica/sales-2" {
 		t.Error(got)
 	}
-	if got := quiet(t, a, "fence", "off", "sales", "sales-2"); got.code != exit.OK || !strings.Contains(got.errOut, "sales-2 is back: synchronized") {
+	if got := quiet(t, a, "fence", "off", "sales", "sales-2"); got.code != exit.OK ||
+		!strings.Contains(got.errOut, "sales-2 is back: synchronized") {
 		t.Fatal(got)
 	}
 	if text, ok := annotations(a)[v1alpha1.AnnotationFenced]; ok {
 		t.Errorf("the annotation stays: %q", text)
 	}
-	if got := quiet(t, a, "fence", "list"); got.code != exit.OK || !strings.Contains(got.errOut, "No replica is fenced") || got.out != "" {
+	if got := quiet(t, a, "fence", "list"); got.code != exit.OK ||
+		!strings.Contains(got.errOut, "No replica is fenced") ||
+		got.out != "" {
 		t.Error(got)
 	}
 }
@@ -812,8 +1478,16 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 func notRenewed(namespace, name string, d time.Duration) *coordinationv1.Lease {
 	written := metav1.NewTime(time.Now().Add(-d))
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}}},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("x"), LeaseDurationSeconds: new(int32(7)), RenewTime: &metav1.MicroTime{Time: time.Now().Add(time.Hour)}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:     namespace,
+			Name:          name,
+			ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}},
+		},
+		Spec: coordinationv1.LeaseSpec{
+			HolderIdentity:       new("x"),
+			LeaseDurationSeconds: new(int32(7)),
+			RenewTime:            &metav1.MicroTime{Time: time.Now().Add(time.Hour)},
+		},
 	}
 }
 
@@ -825,10 +1499,25 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 		operator, holder time.Duration
 		says             string
 	}{
-		"nobody looks":                            {group: nil, operator: 41 * time.Second, holder: 0, says: "possibly out of date: no heartbeat from the operator for 4"},
-		"the primary does not renew":              {group: nil, operator: 0, holder: 41 * time.Second, says: "possibly out of date: primary sales-0 has not renewed its Lease for 4"},
-		"the operator is about it":                {group: moving, operator: 0, holder: 41 * time.Second, says: ""},
-		"all is well":                             {group: nil, operator: time.Second, holder: 2 * time.Second, says: ""},
+		"nobody looks": {
+			group:    nil,
+			operator: 41 * time.Second,
+			holder:   0,
+			says:     "possibly out of date: no heartbeat from the operator for 4",
+		},
+		"the primary does not renew": {
+			group:    nil,
+			operator: 0,
+			holder:   41 * time.Second,
+			says:     "possibly out of date: primary sales-0 has not renewed its Lease for 4",
+		},
+		"the operator is about it": {group: moving, operator: 0, holder: 41 * time.Second, says: ""},
+		"all is well": {
+			group:    nil,
+			operator: time.Second,
+			holder:   2 * time.Second,
+			says:     "",
+		},
 		"another controller may yet take over":    {group: nil, operator: 9 * time.Second, holder: 0, says: ""},
 		"a renewal or two are late, and no cause": {group: nil, operator: 0, holder: 8 * time.Second, says: ""},
 	} {
@@ -839,9 +1528,16 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 			if c.group != nil {
 				c.group(g)
 			}
-			a.Add(t, g, notRenewed(manifests.DefaultNamespace, manifests.Name, c.operator), notRenewed("prod", v1alpha1.LeaseName("sales"), c.holder))
+			a.Add(
+				t,
+				g,
+				notRenewed(manifests.DefaultNamespace, manifests.Name, c.operator),
+				notRenewed("prod", v1alpha1.LeaseName("sales"), c.holder),
+			)
 			got := quiet(t, a, "failover", "sales", "--dry-run")
-			if strings.Contains(got.out, "out of date:") != (c.says != "") || !strings.Contains(got.out, c.says) || got.code != exit.OK {
+			if strings.Contains(got.out, "out of date:") != (c.says != "") ||
+				!strings.Contains(got.out, c.says) ||
+				got.code != exit.OK {
 				t.Errorf("want %q\n%s", c.says, got)
 			}
 		})
@@ -859,14 +1555,20 @@ func TestAFenceOfThePrimaryNeedsAnOperatorThatMovesIt(t *testing.T) {
 	}
 }
 
-// The operator responds a moment before the status names the new primary. A script continues with sql, which needs that name.
+// The operator responds a moment before the status names the new primary. A script continues with sql,
+// which needs that name.
 func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 	t.Parallel()
 	for primary, code := range map[string]exit.Code{"": exit.Timeout, "sales-1": exit.OK} {
 		a := clitest.Start(t)
 		q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestFailover, Target: "sales-1"}
 		a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "first", Kind: string(q.Kind), Target: q.Target, Result: v1alpha1.RequestRunning}
+			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
+				ID:     "first",
+				Kind:   string(q.Kind),
+				Target: q.Target,
+				Result: v1alpha1.RequestRunning,
+			}
 		}))
 		go func() {
 			a.Await(10*time.Second, func(r clitest.Request) bool { return r.Verb == "get" && r.Resource == groups })

@@ -24,13 +24,46 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 		code      exit.Code
 		says, not []string
 	}{
-		"memory": {schedule: closed, flags: "--memory 4Gi", scheduled: []string{v1alpha1.ConditionRollingChange}, code: exit.OK,
-			says: []string{plan, "restart reports", waits, `"result": "Running"`, `"reason": "RestartScheduled"`}, not: []string{"resized"}},
-		"a volume that needs a remount": {schedule: closed, flags: "--storage 20Gi", scheduled: []string{v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing}, code: exit.OK,
-			says: []string{plan, waits, `"result": "Running"`}, not: []string{"resized"}},
-		"a volume that grows online": {schedule: closed, flags: "--storage 20Gi", scheduled: []string{v1alpha1.ConditionRollingChange}, code: exit.OK, says: []string{"resized"}, not: []string{`"result": "Running"`}},
-		"an open window":             {schedule: "* * * * *", flags: "--memory 4Gi", scheduled: nil, code: exit.OK, says: []string{"resized"}, not: []string{plan}},
-		"an invalid window":          {schedule: "0 3 30 2 *", flags: "--memory 4Gi", scheduled: nil, code: exit.Refused, says: []string{"never opens"}, not: nil},
+		"memory": {
+			schedule:  closed,
+			flags:     "--memory 4Gi",
+			scheduled: []string{v1alpha1.ConditionRollingChange},
+			code:      exit.OK,
+			says:      []string{plan, "restart reports", waits, `"result": "Running"`, `"reason": "RestartScheduled"`},
+			not:       []string{"resized"},
+		},
+		"a volume that needs a remount": {
+			schedule:  closed,
+			flags:     "--storage 20Gi",
+			scheduled: []string{v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing},
+			code:      exit.OK,
+			says:      []string{plan, waits, `"result": "Running"`},
+			not:       []string{"resized"},
+		},
+		"a volume that grows online": {
+			schedule:  closed,
+			flags:     "--storage 20Gi",
+			scheduled: []string{v1alpha1.ConditionRollingChange},
+			code:      exit.OK,
+			says:      []string{"resized"},
+			not:       []string{`"result": "Running"`},
+		},
+		"an open window": {
+			schedule:  "* * * * *",
+			flags:     "--memory 4Gi",
+			scheduled: nil,
+			code:      exit.OK,
+			says:      []string{"resized"},
+			not:       []string{plan},
+		},
+		"an invalid window": {
+			schedule:  "0 3 30 2 *",
+			flags:     "--memory 4Gi",
+			scheduled: nil,
+			code:      exit.Refused,
+			says:      []string{"never opens"},
+			not:       nil,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -41,7 +74,13 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 				i.Status.Conditions = nil
 			}
 			for _, kind := range c.scheduled {
-				i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: kind, Status: "True", Reason: v1alpha1.ReasonRestartScheduled, Message: waits, ObservedGeneration: 2})
+				i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{
+					Type:               kind,
+					Status:             "True",
+					Reason:             v1alpha1.ReasonRestartScheduled,
+					Message:            waits,
+					ObservedGeneration: 2,
+				})
 			}
 			a.Add(t, i)
 			if len(c.scheduled) < 2 {

@@ -40,7 +40,8 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	}
 	judgeIntegrity(s, server.Integrity, self)
 	if store := policy.Effective().Store; backups.Unencrypted(store) {
-		s.note(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted", "use a URL with https")
+		s.note(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted",
+			"use a URL with https")
 	}
 	if cluster.HasRecoveryKey(policy) && blocked != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
@@ -51,7 +52,12 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 // judgeManaged repeats the condition BackupsHealthy, unless it is false.
 func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
 	unknown := func(reason, why string) {
-		s.note(reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+why, self.Command("status", server.GetName()))
+		s.note(
+			reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown),
+			"backups",
+			"unknown: "+why,
+			self.Command("status", server.GetName()),
+		)
 	}
 	available := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionAvailable)
 	switch c := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy); {
@@ -69,10 +75,12 @@ func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
 	}
 }
 
-// judgeRestoreTests says whether the backups are proven. The condition BackupsHealthy warns of a failed or overdue test.
+// judgeRestoreTests says whether the backups are proven. The condition BackupsHealthy warns of a failed
+// or overdue test.
 func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) {
 	const row = "restore test"
-	tests, code, now := server.Tests, reasons.Code(v1alpha1.ReasonRestoreUnproven), self.Command("backup test", server.GetName())
+	tests, code, now := server.Tests, reasons.Code(v1alpha1.ReasonRestoreUnproven),
+		self.Command("backup test", server.GetName())
 	switch unproven := backups.Unproven(tests.Proofs()); {
 	case tests.Unproven != "":
 		s.note(code, row, "not proven", now)
@@ -83,7 +91,8 @@ func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) 
 	case len(unproven) > 0:
 		s.note(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+now)
 	default:
-		s.ok(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+backups.Printable(tests.LastSuccess.Message))
+		s.ok(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
+			backups.Printable(tests.LastSuccess.Message))
 	}
 }
 
@@ -92,12 +101,14 @@ func judgeIntegrity(s *section, i *v1alpha1.IntegrityStatus, self cmdline.Progra
 	switch within := " in " + humanize.Age(v1alpha1.CheckedWithin); {
 	case i == nil: // the operator is older, or no server has run yet
 	case i.Unknown && i.UncheckedCount == 0:
-		s.note(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them", self.Name+" explain "+CodeUnchecked)
+		s.note(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
+			self.Name+" explain "+CodeUnchecked)
 	case i.UncheckedCount == 0:
 		s.ok("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
 	default:
-		s.note(CodeUnchecked, "integrity", humanize.Count(int(i.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+": "+
-			backups.Printable(strings.Join(i.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
+		s.note(CodeUnchecked, "integrity",
+			humanize.Count(int(i.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+": "+
+				backups.Printable(strings.Join(i.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
 	}
 }
 
@@ -124,12 +135,14 @@ func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdli
 	case saved:
 		s.ok(row, "recorded as saved outside the cluster; the copy is not checked")
 	default:
-		s.note(CodeKeyNotSaved, row, "not saved outside the cluster: without it, a restore lacks passwords and TDE certificates", self.Command("backup key", name))
+		s.note(CodeKeyNotSaved, row,
+			"not saved outside the cluster: without it, a restore lacks passwords and TDE certificates",
+			self.Command("backup key", name))
 	}
 }
 
-// newFor is how long the status of a server can lack a new database: its instance manager looks once a minute, and the operator at
-// least every five minutes.
+// newFor is how long the status of a server can lack a new database: its instance manager looks once a minute, and the
+// operator at least every five minutes.
 const newFor = 6 * time.Minute
 
 // judgeNewDatabases names the declared databases that the rows about backups and integrity may not cover yet.
@@ -143,6 +156,8 @@ func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServe
 		}
 	}
 	if len(names) > 0 {
-		s.note(CodeUnchecked, "new databases", "the rows about backups and integrity may not cover these yet: "+backups.Printable(strings.Join(names, ", ")), "check again in a few minutes")
+		s.note(CodeUnchecked, "new databases",
+			"the rows about backups and integrity may not cover these yet: "+
+				backups.Printable(strings.Join(names, ", ")), "check again in a few minutes")
 	}
 }

@@ -19,10 +19,17 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 	t.Parallel()
 	s := &section{}
 	judgeBackups(s, []metav1.Condition{
-		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary, Message: "primary demo-0 does not respond"},
+		{
+			Type:    v1alpha1.ConditionAvailable,
+			Status:  metav1.ConditionFalse,
+			Reason:  v1alpha1.ReasonNoPrimary,
+			Message: "primary demo-0 does not respond",
+		},
 		{Type: v1alpha1.ConditionDatabasesBackedUp, Status: metav1.ConditionTrue},
 	}, cmdline.Program{Name: "m"}, "")
-	if r := s.rows[0]; r.Status != Note || !strings.HasPrefix(r.Message, "unknown: ") || !strings.Contains(r.Message, "demo-0 does not respond") {
+	if r := s.rows[0]; r.Status != Note ||
+		!strings.HasPrefix(r.Message, "unknown: ") ||
+		!strings.Contains(r.Message, "demo-0 does not respond") {
 		t.Errorf("got %+v", r)
 	}
 }
@@ -30,7 +37,9 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 	t.Parallel()
 	store := func(endpoint string) *v1alpha1.BackupSpec {
-		return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}}}
+		return &v1alpha1.BackupSpec{
+			Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
+		}
 	}
 	for name, c := range map[string]struct {
 		policy  *v1alpha1.BackupSpec
@@ -38,11 +47,41 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		saved   string
 		want    []string
 	}{
-		"all is well":  {policy: store(""), healthy: metav1.ConditionTrue, saved: "true", want: []string{"ok backups", "ok restore test", "ok recovery key"}},
-		"not reported": {policy: store(""), healthy: "", saved: "true", want: []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
-		"not known":    {policy: store(""), healthy: metav1.ConditionUnknown, saved: "true", want: []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
-		"all is wrong": {policy: store("http://s3"), healthy: metav1.ConditionFalse, saved: "", want: []string{"note restore test", "warn backup health correct Secret keys", "note backup store", "note recovery key m backup key one"}},
-		"DiscardLog":   {policy: &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}, healthy: metav1.ConditionTrue, saved: "", want: []string{"note backups m backup configure one"}},
+		"all is well": {
+			policy:  store(""),
+			healthy: metav1.ConditionTrue,
+			saved:   "true",
+			want:    []string{"ok backups", "ok restore test", "ok recovery key"},
+		},
+		"not reported": {
+			policy:  store(""),
+			healthy: "",
+			saved:   "true",
+			want:    []string{"note backups", "note restore test m backup test one", "ok recovery key"},
+		},
+		"not known": {
+			policy:  store(""),
+			healthy: metav1.ConditionUnknown,
+			saved:   "true",
+			want:    []string{"note backups", "note restore test m backup test one", "ok recovery key"},
+		},
+		"all is wrong": {
+			policy:  store("http://s3"),
+			healthy: metav1.ConditionFalse,
+			saved:   "",
+			want: []string{
+				"note restore test",
+				"warn backup health correct Secret keys",
+				"note backup store",
+				"note recovery key m backup key one",
+			},
+		},
+		"DiscardLog": {
+			policy:  &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog},
+			healthy: metav1.ConditionTrue,
+			saved:   "",
+			want:    []string{"note backups m backup configure one"},
+		},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
 		i.Spec.Backup = c.policy
@@ -53,7 +92,12 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		if c.healthy == metav1.ConditionTrue {
 			i.Status.RestoreTest = &v1alpha1.RestoreTestStatus{LastSuccess: &v1alpha1.RestoreTestResult{}}
 		}
-		key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "one-recovery", Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: c.saved}}}
+		key := &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{
+				Name:        "one-recovery",
+				Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: c.saved},
+			},
+		}
 		ch := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}
 		s := &section{}
 		ch.backups(t.Context(), s, backups.OfServer(i))

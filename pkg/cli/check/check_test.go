@@ -56,14 +56,32 @@ func TestNodes_MustBeAbleToRunSQLServer(t *testing.T) {
 		nodes []corev1.Node
 		codes []string
 	}{
-		"two that can":              {nodes: []corev1.Node{node("a", "amd64", "4Gi", true), node("b", "amd64", "4Gi", true)}, codes: []string{""}},
-		"only one":                  {nodes: []corev1.Node{node("a", "amd64", "4Gi", true)}, codes: []string{"", CodeSpread}},
-		"only arm64":                {nodes: []corev1.Node{node("a", "arm64", "4Gi", true)}, codes: []string{CodeNoNode}},
-		"none that is ready":        {nodes: []corev1.Node{node("a", "amd64", "4Gi", false)}, codes: []string{CodeNoNode}},
-		"a cordoned one":            {nodes: []corev1.Node{cordoned}, codes: []string{CodeNoNode}},
-		"too little memory":         {nodes: []corev1.Node{node("a", "amd64", "1999Mi", true)}, codes: []string{CodeLittleMemory}},
-		"just enough memory, twice": {nodes: []corev1.Node{node("a", "amd64", "2000Mi", true), node("b", "amd64", "2000Mi", true)}, codes: []string{""}},
-		"no node":                   {nodes: nil, codes: []string{CodeNoNode}},
+		"two that can": {
+			nodes: []corev1.Node{node("a", "amd64", "4Gi", true), node("b", "amd64", "4Gi", true)},
+			codes: []string{""},
+		},
+		"only one": {
+			nodes: []corev1.Node{node("a", "amd64", "4Gi", true)},
+			codes: []string{"", CodeSpread},
+		},
+		"only arm64": {
+			nodes: []corev1.Node{node("a", "arm64", "4Gi", true)},
+			codes: []string{CodeNoNode},
+		},
+		"none that is ready": {
+			nodes: []corev1.Node{node("a", "amd64", "4Gi", false)},
+			codes: []string{CodeNoNode},
+		},
+		"a cordoned one": {nodes: []corev1.Node{cordoned}, codes: []string{CodeNoNode}},
+		"too little memory": {
+			nodes: []corev1.Node{node("a", "amd64", "1999Mi", true)},
+			codes: []string{CodeLittleMemory},
+		},
+		"just enough memory, twice": {
+			nodes: []corev1.Node{node("a", "amd64", "2000Mi", true), node("b", "amd64", "2000Mi", true)},
+			codes: []string{""},
+		},
+		"no node": {nodes: nil, codes: []string{CodeNoNode}},
 	} {
 		s := &section{}
 		judgeNodes(s, tc.nodes)
@@ -86,9 +104,16 @@ func TestNodes_ThatCannotRunSQLServerAreNamed(t *testing.T) {
 	old.Status.NodeInfo.KernelVersion = "5.14.0-427.13.1.el9_4.x86_64"
 	newer.Status.NodeInfo.KernelVersion = "6.8.0-45-generic"
 	s := &section{}
-	judgeKernels(s, judgeNodes(s, []corev1.Node{windows, old, newer, node("arm", "arm64", "8Gi", true), node("tiny", "amd64", "1Gi", true)}))
+	judgeKernels(s, judgeNodes(s, []corev1.Node{
+		windows,
+		old,
+		newer,
+		node("arm", "arm64", "8Gi", true),
+		node("tiny", "amd64", "1Gi", true),
+	}))
 	want := []string{
-		"ok  nodes: 2 amd64 with at least 2000Mi of memory; SQL Server cannot run on win (windows), arm (arm64), tiny (1Gi of memory)",
+		"ok  nodes: 2 amd64 with at least 2000Mi of memory; SQL Server cannot run on win (windows), arm (arm64), " +
+			"tiny (1Gi of memory)",
 		"ok  kernel: 6.7 or newer on new: SQL Server 2022 needs CU12 or newer there, older builds exit at once",
 	}
 	if diff := cmp.Diff(want, say(s)); diff != "" {
@@ -109,7 +134,12 @@ func TestClocks_AreComparedWithinOneObject(t *testing.T) {
 		}
 	}
 	s := &section{}
-	judgeClocks(s, []coordinationv1.Lease{lease("behind", -time.Minute), lease("fine", 900*time.Millisecond), lease("ahead", 10*time.Second), {ObjectMeta: metav1.ObjectMeta{Name: "silent"}}})
+	judgeClocks(s, []coordinationv1.Lease{
+		lease("behind", -time.Minute),
+		lease("fine", 900*time.Millisecond),
+		lease("ahead", 10*time.Second),
+		{ObjectMeta: metav1.ObjectMeta{Name: "silent"}},
+	})
 	want := []string{
 		"warn MSSQL5004 clock of ahead: is 10s ahead of the API server's",
 		"warn MSSQL5004 clock of behind: is 1m0s behind the API server's",
@@ -127,7 +157,10 @@ func TestClocks_AreComparedWithinOneObject(t *testing.T) {
 func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 	t.Parallel()
 	class := func(name string, standard, grows bool, age time.Duration) storagev1.StorageClass {
-		c := storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(now.Add(-age))}, AllowVolumeExpansion: &grows}
+		c := storagev1.StorageClass{
+			ObjectMeta:           metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(now.Add(-age))},
+			AllowVolumeExpansion: &grows,
+		}
 		if standard {
 			c.Annotations = map[string]string{defaultClass: "true"}
 		}
@@ -137,12 +170,24 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 		classes []storagev1.StorageClass
 		want    []string
 	}{
-		"none":       {classes: nil, want: []string{"fail MSSQL5007 classes: the cluster has no StorageClass"}},
-		"no default": {classes: []storagev1.StorageClass{class("a", false, true, 0)}, want: []string{"warn MSSQL5007 default class: none of a is the default"}},
-		"all well":   {classes: []storagev1.StorageClass{class("a", true, true, 0)}, want: []string{"ok  default class: a", "ok  expansion: volumes of class a can be expanded"}},
+		"none": {classes: nil, want: []string{"fail MSSQL5007 classes: the cluster has no StorageClass"}},
+		"no default": {
+			classes: []storagev1.StorageClass{class("a", false, true, 0)},
+			want:    []string{"warn MSSQL5007 default class: none of a is the default"},
+		},
+		"all well": {
+			classes: []storagev1.StorageClass{class("a", true, true, 0)},
+			want:    []string{"ok  default class: a", "ok  expansion: volumes of class a can be expanded"},
+		},
 		"of two defaults the newest, which cannot grow": {
-			classes: []storagev1.StorageClass{class("old", true, true, time.Hour), class("new", true, false, time.Minute)},
-			want:    []string{"ok  default class: new", "warn MSSQL5008 expansion: volumes of class new cannot be expanded"},
+			classes: []storagev1.StorageClass{
+				class("old", true, true, time.Hour),
+				class("new", true, false, time.Minute),
+			},
+			want: []string{
+				"ok  default class: new",
+				"warn MSSQL5008 expansion: volumes of class new cannot be expanded",
+			},
 		},
 	} {
 		s := &section{}
@@ -155,7 +200,13 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 
 func TestVersion_OldOnesAndUnreadableOnesFail(t *testing.T) {
 	t.Parallel()
-	for v, good := range map[string]bool{"v1.30.0": true, "v1.36.3+k3s1": true, "v1.29.9": false, "latest": false, "v2.0.0": true} {
+	for v, good := range map[string]bool{
+		"v1.30.0":      true,
+		"v1.36.3+k3s1": true,
+		"v1.29.9":      false,
+		"latest":       false,
+		"v2.0.0":       true,
+	} {
 		if err := newEnough(v); (err == nil) != good {
 			t.Errorf("%s: %v", v, err)
 		}
@@ -164,10 +215,18 @@ func TestVersion_OldOnesAndUnreadableOnesFail(t *testing.T) {
 
 func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 	t.Parallel()
-	established := []apiextensionsv1.CustomResourceDefinitionCondition{{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue}}
+	established := []apiextensionsv1.CustomResourceDefinitionCondition{{
+		Type:   apiextensionsv1.Established,
+		Status: apiextensionsv1.ConditionTrue,
+	}}
 	crd := func(stored ...string) *apiextensionsv1.CustomResourceDefinition {
 		return &apiextensionsv1.CustomResourceDefinition{
-			Spec:   apiextensionsv1.CustomResourceDefinitionSpec{Versions: []apiextensionsv1.CustomResourceDefinitionVersion{{Name: "v1"}, {Name: "v1beta1", Deprecated: true}}},
+			Spec: apiextensionsv1.CustomResourceDefinitionSpec{
+				Versions: []apiextensionsv1.CustomResourceDefinitionVersion{
+					{Name: "v1"},
+					{Name: "v1beta1", Deprecated: true},
+				},
+			},
 			Status: apiextensionsv1.CustomResourceDefinitionStatus{StoredVersions: stored, Conditions: established},
 		}
 	}
@@ -175,9 +234,15 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 		crd  *apiextensionsv1.CustomResourceDefinition
 		want string
 	}{
-		"all well":       {crd: crd("v1"), want: "ok  x: served, stored as v1; deprecated: v1beta1"},
-		"a lost version": {crd: crd("v1alpha1", "v1"), want: "fail MSSQL5104 x: stored as v1alpha1, a version that the CRD no longer has"},
-		"not served":     {crd: &apiextensionsv1.CustomResourceDefinition{}, want: "fail MSSQL5103 x: the API server does not serve it"},
+		"all well": {crd: crd("v1"), want: "ok  x: served, stored as v1; deprecated: v1beta1"},
+		"a lost version": {
+			crd:  crd("v1alpha1", "v1"),
+			want: "fail MSSQL5104 x: stored as v1alpha1, a version that the CRD no longer has",
+		},
+		"not served": {
+			crd:  &apiextensionsv1.CustomResourceDefinition{},
+			want: "fail MSSQL5103 x: the API server does not serve it",
+		},
 	} {
 		s := &section{}
 		judgeDefinition(s, "x", tc.crd, program)
@@ -189,18 +254,53 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 
 func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 	t.Parallel()
-	want := []rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get", "list"}}}
+	want := []rbacv1.PolicyRule{{
+		APIGroups: []string{"", "apps"},
+		Resources: []string{"pods"},
+		Verbs:     []string{"get", "list"},
+	}}
 	for name, tc := range map[string]struct {
 		have []rbacv1.PolicyRule
 		gaps int
 	}{
-		"the same":              {have: want, gaps: 0},
-		"everything":            {have: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}}, gaps: 0},
-		"in two rules":          {have: []rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}, {APIGroups: []string{"*"}, Resources: []string{"pods"}, Verbs: []string{"list"}}}, gaps: 0},
-		"a verb is missing":     {have: []rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}}, gaps: 2},
-		"only for one name":     {have: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}, ResourceNames: []string{"a"}}}, gaps: 4},
-		"nothing":               {have: nil, gaps: 4},
-		"another group's rules": {have: []rbacv1.PolicyRule{{APIGroups: []string{"batch"}, Resources: []string{"pods"}, Verbs: []string{"*"}}}, gaps: 4},
+		"the same": {have: want, gaps: 0},
+		"everything": {
+			have: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}},
+			gaps: 0,
+		},
+		"in two rules": {
+			have: []rbacv1.PolicyRule{
+				{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}},
+				{APIGroups: []string{"*"}, Resources: []string{"pods"}, Verbs: []string{"list"}},
+			},
+			gaps: 0,
+		},
+		"a verb is missing": {
+			have: []rbacv1.PolicyRule{{
+				APIGroups: []string{"", "apps"},
+				Resources: []string{"pods"},
+				Verbs:     []string{"get"},
+			}},
+			gaps: 2,
+		},
+		"only for one name": {
+			have: []rbacv1.PolicyRule{{
+				APIGroups:     []string{"*"},
+				Resources:     []string{"*"},
+				Verbs:         []string{"*"},
+				ResourceNames: []string{"a"},
+			}},
+			gaps: 4,
+		},
+		"nothing": {have: nil, gaps: 4},
+		"another group's rules": {
+			have: []rbacv1.PolicyRule{{
+				APIGroups: []string{"batch"},
+				Resources: []string{"pods"},
+				Verbs:     []string{"*"},
+			}},
+			gaps: 4,
+		},
 	} {
 		if got := lacking(want, tc.have); len(got) != tc.gaps {
 			t.Errorf("%s: %v", name, got)
@@ -209,11 +309,20 @@ func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 }
 
 func group(phase v1alpha1.Phase) *v1alpha1.SQLServerAvailabilityGroup {
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u1"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u1"},
+	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Phase: phase, PrimaryReplica: "sales-0", InitializationComplete: true, ReplicaStatuses: []v1alpha1.ReplicaStatus{
-		{Name: "sales-0", Role: "PRIMARY"}, {Name: "sales-1", FailoverReady: true}, {Name: "sales-2", FailoverRefusal: "R12: behind"},
-	}}
+	g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{
+		Phase:                  phase,
+		PrimaryReplica:         "sales-0",
+		InitializationComplete: true,
+		ReplicaStatuses: []v1alpha1.ReplicaStatus{
+			{Name: "sales-0", Role: "PRIMARY"},
+			{Name: "sales-1", FailoverReady: true},
+			{Name: "sales-2", FailoverRefusal: "R12: behind"},
+		},
+	}
 	return g
 }
 
@@ -223,42 +332,112 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 	blocked.Status.Reason = "nobody answers"
 	blocked.Status.ReplicaStatuses[1] = v1alpha1.ReplicaStatus{Name: "sales-1", FailoverRefusal: "R13: too few answers"}
 	growing := group(v1alpha1.PhaseHealthy)
-	growing.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonLogBackupMissing, Message: "logs fill the volume: orders (30 %)"}}
-	blocked.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "argocd", APIVersion: v1alpha1.Group + "/v1alpha0"}, {Manager: "kubectl", APIVersion: v1alpha1.GroupVersion.String()}}
+	growing.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionLogsBackedUp,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonLogBackupMissing,
+		Message: "logs fill the volume: orders (30 %)",
+	}}
+	blocked.ManagedFields = []metav1.ManagedFieldsEntry{
+		{Manager: "argocd", APIVersion: v1alpha1.Group + "/v1alpha0"},
+		{Manager: "kubectl", APIVersion: v1alpha1.GroupVersion.String()},
+	}
 	idle := group(v1alpha1.PhaseHealthy)
-	idle.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupJobsIdle, Message: "these jobs make no backup: nightly"}}
+	idle.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionServerObjectsInSync,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonBackupJobsIdle,
+		Message: "these jobs make no backup: nightly",
+	}}
 	outside := group(v1alpha1.PhaseHealthy)
-	outside.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOnPrimaryOnly, Message: "1 of 4 databases is on sales-0 only: web"}}
+	outside.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionDatabasesJoined,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonOnPrimaryOnly,
+		Message: "1 of 4 databases is on sales-0 only: web",
+	}}
 	joining := group(v1alpha1.PhaseHealthy)
-	joining.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonJoining, Message: "1 of 4 databases is joining the group: web"}}
+	joining.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionDatabasesJoined,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonJoining,
+		Message: "1 of 4 databases is joining the group: web",
+	}}
 	stranded := group(v1alpha1.PhaseHealthy)
-	stranded.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStranded, Message: "crm"}}
+	stranded.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionDatabasesJoined,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonStranded,
+		Message: "crm",
+	}}
 	const address = "ok  address: applications connect to sales-rw.prod.svc, not to sales"
 	for name, tc := range map[string]struct {
 		g    *v1alpha1.SQLServerAvailabilityGroup
 		want []string
 	}{
-		"healthy": {g: group(v1alpha1.PhaseHealthy), want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
-		"blocked, written in an old version": {g: blocked, want: []string{
-			"fail MSSQL5201 verdict: Blocked: nobody answers",
-			"warn MSSQL5202 failover: no replica can take over without data loss: sales-1 R13: too few answers; sales-2 R12: behind",
-			address,
-			"warn MSSQL5109 API version: written in a version other than kubectl-mssql.io/v1alpha1 by argocd (kubectl-mssql.io/v1alpha0)",
-		}},
-		"no log backups": {g: growing, want: []string{
-			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3021 transaction logs: logs fill the volume: orders (30 %)", address,
-		}},
-		"a database that a failover would leave behind": {g: outside, want: []string{
-			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3013 databases: missing after a failover: 1 of 4 databases is on sales-0 only: web", address,
-		}},
-		"a database that a failover has left behind": {g: stranded, want: []string{
-			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3042 databases: missing now: crm", address,
-		}},
-		"a database that is joining": {g: joining, want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
-		"backup jobs that ask for another replica": {g: idle, want: []string{
-			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3113 logins and jobs: these jobs make no backup: nightly", address,
-		}},
-		"degraded": {g: group(v1alpha1.PhaseDegraded), want: []string{"warn MSSQL5201 verdict: Degraded", "ok  failover: sales-1 can take over without data loss", address}},
+		"healthy": {
+			g:    group(v1alpha1.PhaseHealthy),
+			want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address},
+		},
+		"blocked, written in an old version": {
+			g: blocked,
+			want: []string{
+				"fail MSSQL5201 verdict: Blocked: nobody answers",
+				"warn MSSQL5202 failover: no replica can take over without data loss: sales-1 R13: too few answers; " +
+					"sales-2 R12: behind",
+				address,
+				"warn MSSQL5109 API version: written in a version other than kubectl-mssql.io/v1alpha1 by argocd " +
+					"(kubectl-mssql.io/v1alpha0)",
+			},
+		},
+		"no log backups": {
+			g: growing,
+			want: []string{
+				"ok  verdict: Healthy",
+				"ok  failover: sales-1 can take over without data loss",
+				"warn MSSQL3021 transaction logs: logs fill the volume: orders (30 %)",
+				address,
+			},
+		},
+		"a database that a failover would leave behind": {
+			g: outside,
+			want: []string{
+				"ok  verdict: Healthy",
+				"ok  failover: sales-1 can take over without data loss",
+				"warn MSSQL3013 databases: missing after a failover: 1 of 4 databases is on sales-0 only: web",
+				address,
+			},
+		},
+		"a database that a failover has left behind": {
+			g: stranded,
+			want: []string{
+				"ok  verdict: Healthy",
+				"ok  failover: sales-1 can take over without data loss",
+				"warn MSSQL3042 databases: missing now: crm",
+				address,
+			},
+		},
+		"a database that is joining": {
+			g:    joining,
+			want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address},
+		},
+		"backup jobs that ask for another replica": {
+			g: idle,
+			want: []string{
+				"ok  verdict: Healthy",
+				"ok  failover: sales-1 can take over without data loss",
+				"warn MSSQL3113 logins and jobs: these jobs make no backup: nightly",
+				address,
+			},
+		},
+		"degraded": {
+			g: group(v1alpha1.PhaseDegraded),
+			want: []string{
+				"warn MSSQL5201 verdict: Degraded",
+				"ok  failover: sales-1 can take over without data loss",
+				address,
+			},
+		},
 	} {
 		s := &section{}
 		judgeGroup(s, tc.g, program, nil, nil)
@@ -281,7 +460,12 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 		l.ManagedFields = written(now.Add(-age))
 		return l
 	}
-	held := ag.Authority{Exists: true, AGUID: "u1", Epoch: 7, Holder: ag.Run{Replica: "sales-0", PodUID: "p", Nonce: "n"}}
+	held := ag.Authority{
+		Exists: true,
+		AGUID:  "u1",
+		Epoch:  7,
+		Holder: ag.Run{Replica: "sales-0", PodUID: "p", Nonce: "n"},
+	}
 	foreign := held
 	nobody := held
 	without := held
@@ -323,7 +507,10 @@ func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 		"over":    {left: -time.Second, code: CodeCertificate},
 	} {
 		s := &section{}
-		judgeCertificates(s, []ending{{name: "b/tls.crt", at: now.Add(10 * 365 * 24 * time.Hour)}, {name: "a/tls.crt", at: now.Add(tc.left)}}, now)
+		judgeCertificates(s, []ending{
+			{name: "b/tls.crt", at: now.Add(10 * 365 * 24 * time.Hour)},
+			{name: "a/tls.crt", at: now.Add(tc.left)},
+		}, now)
 		if len(s.rows) != 1 || s.rows[0].Code != tc.code || !strings.Contains(s.rows[0].Message, "a/tls.crt") {
 			t.Errorf("%s: %v", name, say(s))
 		}
@@ -336,20 +523,30 @@ func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 func TestPods_SharedNodesAreNamed(t *testing.T) {
 	t.Parallel()
 	pod := func(name, node string, ready bool) corev1.Pod {
-		p := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "prod"}, Spec: corev1.PodSpec{NodeName: node}}
+		p := corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "prod"},
+			Spec:       corev1.PodSpec{NodeName: node},
+		}
 		if ready {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		}
 		return p
 	}
 	s := &section{}
-	judgePods(s, []corev1.Pod{pod("sales-1", "a", true), pod("sales-0", "a", true), pod("sales-2", "b", false)}, []string{"sales-0", "sales-1", "sales-2"}, program)
+	judgePods(
+		s,
+		[]corev1.Pod{pod("sales-1", "a", true), pod("sales-0", "a", true), pod("sales-2", "b", false)},
+		[]string{"sales-0", "sales-1", "sales-2"},
+		program,
+	)
 	want := []string{"warn MSSQL5105 replicas: 2 of 3 ready", "warn MSSQL5209 spread: sales-0 and sales-1 on a"}
 	if diff := cmp.Diff(want, say(s)); diff != "" {
 		t.Error(diff)
 	}
 	s = &section{}
-	judgePods(s, []corev1.Pod{pod("sales-0", "a", true), pod("sales-1", "", false)}, []string{"sales-0", "sales-1"}, program)
+	judgePods(
+		s, []corev1.Pod{pod("sales-0", "a", true), pod("sales-1", "", false)}, []string{"sales-0", "sales-1"}, program,
+	)
 	if got := say(s); got[len(got)-1] != "note MSSQL5099 spread: unknown: only 1 of 2 replicas have a node" {
 		t.Errorf("a pod without a node: %q", got)
 	}
@@ -366,14 +563,37 @@ func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 		allowed, healthy, desired int32
 		held                      string
 	}{
-		"ok  budget: sales: 1 of 3 pods can be evicted now":                                                {allowed: 1, healthy: 3, desired: 2, held: ""},
-		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; sales-2 is behind":                  {allowed: 0, healthy: 3, desired: 3, held: "sales-2 is behind"},
-		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; 2 are ready, and 2 must stay ready": {allowed: 0, healthy: 2, desired: 2, held: ""},
+		"ok  budget: sales: 1 of 3 pods can be evicted now": {
+			allowed: 1,
+			healthy: 3,
+			desired: 2,
+			held:    "",
+		},
+		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; sales-2 is behind": {
+			allowed: 0,
+			healthy: 3,
+			desired: 3,
+			held:    "sales-2 is behind",
+		},
+		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; 2 are ready, and 2 must stay ready": {
+			allowed: 0,
+			healthy: 2,
+			desired: 2,
+			held:    "",
+		},
 	} {
 		s := &section{}
 		judgeBudget(s, &policyv1.PodDisruptionBudget{
-			ObjectMeta: metav1.ObjectMeta{Name: "sales", Annotations: map[string]string{v1alpha1.AnnotationEvictionsHeld: c.held}},
-			Status:     policyv1.PodDisruptionBudgetStatus{ExpectedPods: 3, DisruptionsAllowed: c.allowed, CurrentHealthy: c.healthy, DesiredHealthy: c.desired},
+			ObjectMeta: metav1.ObjectMeta{
+				Name:        "sales",
+				Annotations: map[string]string{v1alpha1.AnnotationEvictionsHeld: c.held},
+			},
+			Status: policyv1.PodDisruptionBudgetStatus{
+				ExpectedPods:       3,
+				DisruptionsAllowed: c.allowed,
+				CurrentHealthy:     c.healthy,
+				DesiredHealthy:     c.desired,
+			},
 		}, "")
 		if diff := cmp.Diff([]string{want}, say(s)); diff != "" {
 			t.Error(diff)

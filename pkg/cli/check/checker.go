@@ -1,5 +1,5 @@
-// Package check tests whether the cluster can run the operator and whether what is installed is healthy. It also collects
-// the versions of all components. It changes nothing.
+// Package check tests whether the cluster can run the operator and whether what is installed is healthy. It also
+// collects the versions of all components. It changes nothing.
 package check
 
 import (
@@ -47,8 +47,8 @@ func (ch *Checker) Pre(ctx context.Context) []Row {
 	)...)
 }
 
-// Installed checks the operators, and the groups and instances of a namespace. An empty namespace means all namespaces. A
-// name limits the check to one group or instance.
+// Installed checks the operators, and the groups and instances of a namespace. An empty namespace means all namespaces.
+// A name limits the check to one group or instance.
 func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row {
 	rows, server, ok := ch.kubernetes(ctx)
 	if !ok {

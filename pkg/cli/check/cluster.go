@@ -36,7 +36,8 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 	s := &section{group: "Kubernetes"}
 	server, err := ch.Server(ctx)
 	if err != nil {
-		s.fail(CodeUnreachable, "API server", err.Error(), "kubectl cluster-info must work with the same --context and --kubeconfig")
+		s.fail(CodeUnreachable, "API server", err.Error(),
+			"kubectl cluster-info must work with the same --context and --kubeconfig")
 		return s.rows, server, false
 	}
 	if err := newEnough(server.Version); err != nil {
@@ -49,7 +50,8 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 		if off > -clockTolerance && off < clockTolerance {
 			s.ok("clock of this machine", "agrees with the API server")
 		} else {
-			s.warn(CodeLocalClock, "clock of this machine", "is "+ahead(off)+" the API server's", "synchronize it with NTP")
+			s.warn(CodeLocalClock, "clock of this machine", "is "+ahead(off)+" the API server's",
+				"synchronize it with NTP")
 		}
 	}
 	return s.rows, server, true
@@ -73,8 +75,8 @@ func ahead(off time.Duration) string {
 	return fmt.Sprintf("%s ahead of", humanize.Age(off))
 }
 
-// judgeClocks finds clock skew. In each node's Lease it compares the time that the kubelet wrote with the time at which the
-// API server stored it.
+// judgeClocks finds clock skew. In each node's Lease it compares the time that the kubelet wrote with the time at which
+// the API server stored it.
 func judgeClocks(s *section, leases []coordinationv1.Lease) {
 	off := map[string]time.Duration{}
 	seen := 0
@@ -116,7 +118,8 @@ func (ch *Checker) storage(ctx context.Context) []Row {
 
 func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
-		s.fail(CodeNoStorageClass, "classes", "the cluster has no StorageClass", "install a CSI driver with a StorageClass; data volumes need one")
+		s.fail(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
+			"install a CSI driver with a StorageClass; data volumes need one")
 		return
 	}
 	var standard *storagev1.StorageClass
@@ -130,12 +133,14 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 		}
 	}
 	if standard == nil {
-		s.warn(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default", "set one when you create a group: --storage-class")
+		s.warn(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
+			"set one when you create a group: --storage-class")
 		return
 	}
 	s.ok("default class", standard.Name)
 	if standard.AllowVolumeExpansion == nil || !*standard.AllowVolumeExpansion {
-		s.warn(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded", "use a StorageClass with allowVolumeExpansion: true")
+		s.warn(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
+			"use a StorageClass with allowVolumeExpansion: true")
 	} else {
 		s.ok("expansion", "volumes of class "+standard.Name+" can be expanded")
 	}

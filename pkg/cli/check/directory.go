@@ -22,7 +22,8 @@ func (ch *Checker) directory(ctx context.Context, s *section, o server.Object) {
 		s.ok(names, "in the keytab: "+strings.Join(st.ServicePrincipals, ", "))
 	}
 	if len(st.MissingServicePrincipals) > 0 {
-		s.advise(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "), "register those that clients use for the account, and add them to the keytab")
+		s.advise(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "),
+			"register those that clients use for the account, and add them to the keytab")
 	}
 	hasKeytab := len(st.ServicePrincipals) > 0 // its key version can be 0
 	if ch.LookUpAccount == nil || !hasKeytab {

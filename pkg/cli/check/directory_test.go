@@ -21,14 +21,23 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	}}
 	s := &section{}
 	ch.directory(t.Context(), s, g)
-	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}, MissingServicePrincipals: []string{"b", "c"}}
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{
+		KeyVersion:               2,
+		ServicePrincipals:        []string{"MSSQLSvc/demo-rw.default.svc:1433"},
+		MissingServicePrincipals: []string{"b", "c"},
+	}
 	ch.directory(t.Context(), s, g)
-	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{
+		KeyVersion:        2,
+		ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"},
+	}
 	ch.LookUpAccount = nil
 	ch.directory(t.Context(), s, g)
 	ofProblems := &section{}
 	judgeGroup(ofProblems, g, program, nil, nil)
-	s.rows = append(s.rows, slices.DeleteFunc(ofProblems.rows, func(r Row) bool { return r.Code != CodeServicePrincipal })...)
+	s.rows = append(s.rows, slices.DeleteFunc(ofProblems.rows, func(r Row) bool {
+		return r.Code != CodeServicePrincipal
+	})...)
 	var got string
 	for _, r := range s.rows {
 		got += fmt.Sprintf("%s %s %.25s\n", r.Status, r.Code, r.Message)
@@ -51,7 +60,9 @@ func TestDirectory_AsksTheServersAlsoWithKeyVersionZero(t *testing.T) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "demo"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 1)
-	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}}
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{
+		ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"},
+	}
 	ch := Checker{LookUpAccount: func(context.Context, string, string) error { return errors.New("not found") }}
 
 	s := &section{}

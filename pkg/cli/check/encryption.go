@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// judgeEncryption repeats the condition Encrypted, unless that is a problem and so has a row. It returns the reason of that problem.
+// judgeEncryption repeats the condition Encrypted, unless that is a problem and so has a row. It returns
+// the reason of that problem.
 func judgeEncryption(s *section, o client.Object, self cmdline.Program) (problem string) {
 	switch e, look := status.EncryptionOf(server.Of(o), false), self.Command("status", o.GetName()); {
 	case e == nil:

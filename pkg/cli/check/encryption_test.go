@@ -24,16 +24,43 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		{status: "True", reason: v1alpha1.ReasonAsExpected, problem: "", want: "ok encryption, note recovery key"},
 		{status: "False", reason: v1alpha1.ReasonEncrypting, problem: "", want: "warn encryption, note recovery key"},
 		{status: "Unknown", reason: v1alpha1.ReasonNotChecked, problem: "", want: "warn encryption, note recovery key"},
-		{status: "False", reason: v1alpha1.ReasonRecoveryKeyNotSaved, problem: backup.ReasonAwaitsEncryption, want: "warn encryption"},
-		{status: "False", reason: v1alpha1.ReasonRecoveryKeyNotSaved, problem: "Denied", want: "warn encryption, warn backup health"},
-		{status: "False", reason: v1alpha1.ReasonEncryptionBlocked, problem: backup.ReasonAwaitsEncryption, want: "warn encryption, note recovery key"},
+		{
+			status:  "False",
+			reason:  v1alpha1.ReasonRecoveryKeyNotSaved,
+			problem: backup.ReasonAwaitsEncryption,
+			want:    "warn encryption",
+		},
+		{
+			status:  "False",
+			reason:  v1alpha1.ReasonRecoveryKeyNotSaved,
+			problem: "Denied",
+			want:    "warn encryption, warn backup health",
+		},
+		{
+			status:  "False",
+			reason:  v1alpha1.ReasonEncryptionBlocked,
+			problem: backup.ReasonAwaitsEncryption,
+			want:    "warn encryption, note recovery key",
+		},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
-		i.Spec.Backup = &v1alpha1.BackupSpec{Encryption: true, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
-		i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncrypted, Status: c.status, Reason: c.reason, Message: "as said"}}
+		i.Spec.Backup = &v1alpha1.BackupSpec{
+			Encryption: true,
+			Store:      &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
+		}
+		i.Status.Conditions = []metav1.Condition{{
+			Type:    v1alpha1.ConditionEncrypted,
+			Status:  c.status,
+			Reason:  c.reason,
+			Message: "as said",
+		}}
 		if c.problem != "" {
 			i.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Reason: c.problem}}}
-			i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionBackupsHealthy, Status: "False", Reason: v1alpha1.ReasonBackupsFailing})
+			i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{
+				Type:   v1alpha1.ConditionBackupsHealthy,
+				Status: "False",
+				Reason: v1alpha1.ReasonBackupsFailing,
+			})
 		}
 		ch := &Checker{Client: fake.NewClientBuilder().Build()}
 		s := &section{}
@@ -41,7 +68,8 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		ch.backups(t.Context(), s, backups.OfServer(i))
 		var got []string
 		for _, r := range s.rows {
-			if slices.Contains([]string{"encryption", "backup health", "recovery key"}, r.Name) && (r.Status == OK) == (r.Code == "") {
+			if slices.Contains([]string{"encryption", "backup health", "recovery key"}, r.Name) &&
+				(r.Status == OK) == (r.Code == "") {
 				got = append(got, string(r.Status)+" "+r.Name)
 			}
 		}
@@ -58,7 +86,10 @@ func TestSecrets_ListTheOwnCertificate(t *testing.T) {
 	sa, saKey := i.Spec.SAPasswordSecret("one")
 	data := map[string][]byte{}
 	all := fake.NewClientBuilder()
-	for _, key := range []string{saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey} {
+	for _, key := range []string{
+		saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey,
+		v1alpha1.ImportPasswordKey,
+	} {
 		data[key] = []byte("x")
 	}
 	for _, name := range []string{sa, v1alpha1.CASecretName("one"), v1alpha1.OperatorSecretName("one"), "mine"} {

@@ -28,12 +28,16 @@ func (ch *Checker) existing(ctx context.Context) []Row {
 		case i.Namespace == ch.Render.Namespace:
 			here = true
 			if i.Owner != nil {
-				s.fail(CodeForeignOwner, "owner", fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
+				s.fail(CodeForeignOwner, "owner",
+					fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
 			} else {
-				s.ok("operator", fmt.Sprintf("version %s in namespace %s; install updates it", cmp.Or(i.Version, "unknown"), i.Namespace))
+				s.ok("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
+					cmp.Or(i.Version, "unknown"), i.Namespace))
 			}
 		case i.Overlaps(ch.Render.WatchNamespaces) != "":
-			s.fail(CodeOtherOperator, "other operator", fmt.Sprintf("the operator in namespace %s also watches %s", i.Namespace, i.Overlaps(ch.Render.WatchNamespaces)),
+			s.fail(CodeOtherOperator, "other operator",
+				fmt.Sprintf("the operator in namespace %s also watches %s",
+					i.Namespace, i.Overlaps(ch.Render.WatchNamespaces)),
 				"uninstall it, or use different --watch-namespaces for both")
 		default:
 			s.ok("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
@@ -81,7 +85,8 @@ func (ch *Checker) existingDefinition(ctx context.Context, s *section, name stri
 		return
 	}
 	if lost := Lost(crd.Status.StoredVersions, served); len(lost) > 0 {
-		s.fail(CodeCRDConflict, plural, fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
+		s.fail(CodeCRDConflict, plural,
+			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
 		return
 	}

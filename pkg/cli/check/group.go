@@ -45,15 +45,25 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 	}
 	declared := &section{group: where.group}
 	var databases v1alpha1.SQLServerDatabaseList
-	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) && len(groups.Items)+len(instances.Items) > 0 {
+	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil &&
+		!manifests.NoSuchKind(err) &&
+		len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
 	var logins v1alpha1.SQLServerLoginList
-	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) && len(groups.Items)+len(instances.Items) > 0 {
+	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil &&
+		!manifests.NoSuchKind(err) &&
+		len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
-	alerts := &alertRules{client: ch.Client, self: ch.Self, operators: operators, operatorsErr: operatorsErr, answers: map[string]error{}}
+	alerts := &alertRules{
+		client:       ch.Client,
+		self:         ch.Self,
+		operators:    operators,
+		operatorsErr: operatorsErr,
+		answers:      map[string]error{},
+	}
 	rows := slices.Concat(where.rows, declared.rows)
 	found := false
 	for i := range groups.Items {
@@ -100,7 +110,8 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 	switch {
 	case found || len(where.rows) > 0:
 	case name != "":
-		where.fail(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace, ch.Self.Command("status")+" lists all groups and instances")
+		where.fail(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace,
+			ch.Self.Command("status")+" lists all groups and instances")
 		rows = append(rows, where.rows...)
 	default:
 		in := "namespace " + namespace
@@ -114,13 +125,21 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 }
 
 func (ch *Checker) watched(s *section, namespace string, operators []installation.Installation, err error) {
-	if err != nil || slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
+	if err != nil ||
+		slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
 		return
 	}
-	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace, "add it to --watch-namespaces of an operator")
+	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
+		"add it to --watch-namespaces of an operator")
 }
 
-func judgeGroup(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin) {
+func judgeGroup(
+	s *section,
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	self cmdline.Program,
+	databases []v1alpha1.SQLServerDatabase,
+	logins []v1alpha1.SQLServerLogin,
+) {
 	self = self.In(g.Namespace)
 	problems := status.Build(status.Input{Group: g, Declared: databases, Logins: logins, Self: self}).Problems
 	look := self.Command("status", g.Name)
@@ -173,16 +192,28 @@ func judgeGroup(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline
 
 // judgeRunning reports the verdict of a server whose phase is good. The phase does not cover free space.
 func judgeRunning(s *section, verdict string, conditions []metav1.Condition, look string) {
-	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonVolumeFull {
+	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil &&
+		c.Reason == v1alpha1.ReasonVolumeFull {
 		s.warn(reasons.Code(c.Reason), "verdict", c.Message, look)
 		return
 	}
 	s.ok("verdict", verdict)
 }
 
-func judgeInstance(s *section, in *v1alpha1.SQLServerInstance, self cmdline.Program, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin) {
+func judgeInstance(
+	s *section,
+	in *v1alpha1.SQLServerInstance,
+	self cmdline.Program,
+	databases []v1alpha1.SQLServerDatabase,
+	logins []v1alpha1.SQLServerLogin,
+) {
 	self = self.In(in.Namespace)
-	problems := status.BuildInstance(status.InstanceInput{Instance: in, Declared: databases, Logins: logins, Self: self}).Problems
+	problems := status.BuildInstance(status.InstanceInput{
+		Instance: in,
+		Declared: databases,
+		Logins:   logins,
+		Self:     self,
+	}).Problems
 	verdict := string(in.Status.Phase)
 	if in.Status.Reason != "" {
 		verdict += ": " + in.Status.Reason
@@ -201,13 +232,17 @@ func judgeInstance(s *section, in *v1alpha1.SQLServerInstance, self cmdline.Prog
 		s.warn(CodeVerdict, "verdict", verdict, look)
 	}
 	judgeProblems(s, problems, self)
-	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
+	s.ok("address",
+		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
 	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
-		s.ok("node loss", "Wait: if its node is lost, the instance stays down until you act. To move it then, set spec.nodeLoss.action to Move")
+		s.ok("node loss",
+			"Wait: if its node is lost, the instance stays down until you act. "+
+				"To move it then, set spec.nodeLoss.action to Move")
 	} else if c != nil && c.Status == metav1.ConditionTrue {
 		s.ok("node loss", c.Message)
 	}
-	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil && c.Reason == v1alpha1.ReasonRestartScheduled {
+	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
+		c.Reason == v1alpha1.ReasonRestartScheduled {
 		s.ok("restart window", c.Message)
 	}
 	deprecatedWriters(s, in.ManagedFields)
@@ -223,7 +258,8 @@ func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 		}
 	}
 	if len(who) > 0 {
-		s.warn(CodeDeprecatedAPI, "API version", "written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
+		s.warn(CodeDeprecatedAPI, "API version",
+			"written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
 	}
 }
 
@@ -237,7 +273,8 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
-		s.fail(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed", ch.of(g).Command("logs", g.Name))
+		s.fail(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
+			ch.of(g).Command("logs", g.Name))
 		return
 	case err != nil:
 		s.unseen("Lease", err)
@@ -247,7 +284,13 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 }
 
 // judgeLease checks the age of the last renewal. Both times come from the API server's clock.
-func judgeLease(s *section, l *coordinationv1.Lease, g *v1alpha1.SQLServerAvailabilityGroup, now time.Time, self cmdline.Program) {
+func judgeLease(
+	s *section,
+	l *coordinationv1.Lease,
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	now time.Time,
+	self cmdline.Program,
+) {
 	a, why := state.Decode(l, string(g.UID))
 	if !a.Exists {
 		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
@@ -260,19 +303,35 @@ func judgeLease(s *section, l *coordinationv1.Lease, g *v1alpha1.SQLServerAvaila
 	case a.Holder.Zero():
 		s.fail(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", g.Name))
 	case ok && !now.IsZero() && age > limit:
-		s.fail(CodeNotRenewed, "Lease", fmt.Sprintf("%s has not renewed it for %s", a.Holder.Replica, humanize.Age(age)), self.Command("status", g.Name))
+		s.fail(
+			CodeNotRenewed,
+			"Lease",
+			fmt.Sprintf("%s has not renewed it for %s", a.Holder.Replica, humanize.Age(age)),
+			self.Command("status", g.Name),
+		)
 	default:
 		s.ok("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
 	}
 	if a.NoWriteLease {
-		s.warn(CodeNoWriteLease, "write lease", "SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped before a failover", self.Name+" explain "+CodeNoWriteLease)
+		s.warn(CodeNoWriteLease, "write lease",
+			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
+				"before a failover", self.Name+" explain "+CodeNoWriteLease)
 	} else {
-		s.ok("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s", humanize.Duration(limit)))
+		s.ok("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
+			humanize.Duration(limit)))
 	}
 }
 
 // common runs the checks that groups and instances share: Secrets, volumes and pods.
-func (ch *Checker) common(ctx context.Context, s *section, server Server, owner client.Object, spec *v1alpha1.ServerSpec, replicas []string, databases []v1alpha1.SQLServerDatabase) {
+func (ch *Checker) common(
+	ctx context.Context,
+	s *section,
+	server Server,
+	owner client.Object,
+	spec *v1alpha1.ServerSpec,
+	replicas []string,
+	databases []v1alpha1.SQLServerDatabase,
+) {
 	now := server.Date
 	if now.IsZero() {
 		now = server.Local
@@ -303,7 +362,10 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 
 func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
 	var claims corev1.PersistentVolumeClaimList
-	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName(), v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
+	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
+		v1alpha1.LabelInstance:  owner.GetName(),
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+	}); err != nil {
 		s.unseen("volumes", err)
 		return
 	}
@@ -315,7 +377,12 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	bound := 0
 	for _, c := range claims.Items {
 		if c.Status.Phase != corev1.ClaimBound {
-			s.warn(CodeVolume, "volume "+c.Name, "is "+string(c.Status.Phase), ch.Self.Kubectl("-n %s describe pvc %s", c.Namespace, c.Name))
+			s.warn(
+				CodeVolume,
+				"volume "+c.Name,
+				"is "+string(c.Status.Phase),
+				ch.Self.Kubectl("-n %s describe pvc %s", c.Namespace, c.Name),
+			)
 			continue
 		}
 		bound++
@@ -324,7 +391,12 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 		}
 	}
 	if bound < len(wanted) && bound == len(claims.Items) {
-		s.warn(CodeVolume, "volumes", fmt.Sprintf("%d of %d PVCs exist", bound, len(wanted)), ch.of(owner).Command("status", owner.GetName()))
+		s.warn(
+			CodeVolume,
+			"volumes",
+			fmt.Sprintf("%d of %d PVCs exist", bound, len(wanted)),
+			ch.of(owner).Command("status", owner.GetName()),
+		)
 	}
 	var stuck, grow []string
 	for name := range classes {
@@ -342,7 +414,8 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	slices.Sort(stuck)
 	slices.Sort(grow)
 	if len(stuck) > 0 {
-		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded", "watch the free space; to grow later, create a new group or instance with another class")
+		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
+			"watch the free space; to grow later, create a new group or instance with another class")
 	}
 	if len(grow) > 0 {
 		s.ok("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
@@ -352,7 +425,10 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 // pods judges the pods of a group or an instance, and returns them.
 func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
 	var pods corev1.PodList
-	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName(), v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
+	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
+		v1alpha1.LabelInstance:  owner.GetName(),
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+	}); err != nil {
 		s.unseen("pods", err)
 		return nil
 	}
@@ -395,9 +471,11 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 	slices.Sort(shared)
 	switch {
 	case len(shared) > 0:
-		s.warn(CodeSpread, "spread", strings.Join(shared, "; "), "the loss of one node stops all of them; add nodes or relax affinity")
+		s.warn(CodeSpread, "spread", strings.Join(shared, "; "),
+			"the loss of one node stops all of them; add nodes or relax affinity")
 	case len(onNode) < len(replicas):
-		s.note(CodeUnseen, "spread", fmt.Sprintf("unknown: only %d of %d replicas have a node", len(onNode), len(replicas)), "")
+		s.note(CodeUnseen, "spread",
+			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(onNode), len(replicas)), "")
 	default:
 		s.ok("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(onNode)))
 	}
@@ -405,7 +483,9 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 
 func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) {
 	var list policyv1.PodDisruptionBudgetList
-	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName()}); err != nil {
+	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
+		v1alpha1.LabelInstance: owner.GetName(),
+	}); err != nil {
 		s.unseen("budget", err)
 		return
 	}
@@ -418,13 +498,16 @@ func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) 
 
 // judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
 func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, look string) {
-	text := fmt.Sprintf("%s: %d of %d pods can be evicted now", b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
+	text := fmt.Sprintf("%s: %d of %d pods can be evicted now",
+		b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
 	switch held := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
 	case b.Status.DisruptionsAllowed > 0 || b.Status.DesiredHealthy == 0:
 		s.ok("budget", text)
 	case held != "":
 		s.warn(CodeNoEviction, "budget", text+"; "+held, look)
 	default:
-		s.warn(CodeNoEviction, "budget", fmt.Sprintf("%s; %d are ready, and %d must stay ready", text, b.Status.CurrentHealthy, b.Status.DesiredHealthy), look)
+		s.warn(CodeNoEviction, "budget",
+			fmt.Sprintf("%s; %d are ready, and %d must stay ready",
+				text, b.Status.CurrentHealthy, b.Status.DesiredHealthy), look)
 	}
 }

@@ -20,21 +20,41 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 		d.Name = name
 		d.Spec.ServerRef.Name = server
 		d.Spec.MasterKeyPasswordSecretRef = &v1alpha1.MasterKeySecretRef{Name: server + "-key"}
-		d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMasterKeyReady, Status: status, Reason: v1alpha1.ReasonMasterKeyBlocked, Message: "it does not open"}}
+		d.Status.Conditions = []metav1.Condition{{
+			Type:    v1alpha1.ConditionMasterKeyReady,
+			Status:  status,
+			Reason:  v1alpha1.ReasonMasterKeyBlocked,
+			Message: "it does not open",
+		}}
 		return d
 	}
-	databases := []v1alpha1.SQLServerDatabase{database("demo", "orders", "True"), database("demo", "crm", "Unknown"), database("demo", "web", "False"), database("other", "hr", "Unknown")}
+	databases := []v1alpha1.SQLServerDatabase{
+		database("demo", "orders", "True"),
+		database("demo", "crm", "Unknown"),
+		database("demo", "web", "False"),
+		database("other", "hr", "Unknown"),
+	}
 	sa, saKey := in.Spec.SAPasswordSecret("demo")
 	objects := fake.NewClientBuilder()
 	for _, name := range []string{v1alpha1.CASecretName("demo"), v1alpha1.OperatorSecretName("demo"), sa, "demo-key"} {
-		objects.WithObjects(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}, Data: map[string][]byte{
-			corev1.TLSCertKey: {1}, corev1.TLSPrivateKeyKey: {1}, "password": {1}, saKey: {1}, v1alpha1.MasterKeyPasswordKey: {1},
-		}})
+		objects.WithObjects(&corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name},
+			Data: map[string][]byte{
+				corev1.TLSCertKey:             {1},
+				corev1.TLSPrivateKeyKey:       {1},
+				"password":                    {1},
+				saKey:                         {1},
+				v1alpha1.MasterKeyPasswordKey: {1},
+			},
+		})
 	}
 	ch := &Checker{Client: objects.Build(), Self: program}
 	s := &section{}
 	ch.secrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.masterKeys(s, in, databases), time.Time{})
-	if len(s.rows) != 2 || s.rows[0].Status != Warn || s.rows[0].Message != "crm: it does not open" || !strings.HasSuffix(s.rows[1].Message, sa+", demo-key") {
+	if len(s.rows) != 2 ||
+		s.rows[0].Status != Warn ||
+		s.rows[0].Message != "crm: it does not open" ||
+		!strings.HasSuffix(s.rows[1].Message, sa+", demo-key") {
 		t.Errorf("got %q", say(s))
 	}
 }

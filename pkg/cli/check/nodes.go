@@ -60,14 +60,17 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	others := strings.Join(slices.Concat(other, small), ", ")
 	switch {
 	case len(fit) == 0 && len(small) > 0:
-		s.fail(CodeLittleMemory, "memory", fmt.Sprintf("none of the amd64 nodes has %s of allocatable memory: %s", leastMemory, strings.Join(small, ", ")),
+		s.fail(CodeLittleMemory, "memory",
+			fmt.Sprintf("none of the amd64 nodes has %s of allocatable memory: %s",
+				leastMemory, strings.Join(small, ", ")),
 			"SQL Server does not start with less memory; add a larger node")
 	case len(fit) == 0:
 		text := fmt.Sprintf("no ready, schedulable amd64 node with Linux among %d", len(nodes))
 		if others != "" {
 			text += ": " + others
 		}
-		s.fail(CodeNoNode, "architecture", text, "SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
+		s.fail(CodeNoNode, "architecture", text,
+			"SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
 	default:
 		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(fit), leastMemory)
 		if others != "" {
@@ -76,7 +79,9 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 		s.ok("nodes", what)
 	}
 	if len(fit) == 1 {
-		s.warn(CodeSpread, "spread", "only one node can run SQL Server: an availability group does not survive its loss", "add nodes before you create a group with several replicas")
+		s.warn(CodeSpread, "spread",
+			"only one node can run SQL Server: an availability group does not survive its loss",
+			"add nodes before you create a group with several replicas")
 	}
 	return fit
 }
@@ -110,6 +115,8 @@ func judgeKernels(s *section, nodes []corev1.Node) {
 		}
 	}
 	if len(newer) > 0 {
-		s.ok("kernel", "6.7 or newer on "+strings.Join(newer, ", ")+": SQL Server 2022 needs CU12 or newer there, older builds exit at once")
+		s.ok("kernel",
+			"6.7 or newer on "+strings.Join(newer, ", ")+
+				": SQL Server 2022 needs CU12 or newer there, older builds exit at once")
 	}
 }

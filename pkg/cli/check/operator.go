@@ -48,7 +48,8 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 		case err != nil:
 			s.unseen(plural, err)
 		case same && len(missingFields(u, &crd)) > 0:
-			s.warn(CodeCRDOutdated, plural, "older than the operator; the API server drops "+strings.Join(missingFields(u, &crd), ", "),
+			s.warn(CodeCRDOutdated, plural,
+				"older than the operator; the API server drops "+strings.Join(missingFields(u, &crd), ", "),
 				ch.Self.Elsewhere("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
 			judgeDefinition(s, plural, &crd, ch.Self)
@@ -57,11 +58,12 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 	return s.rows
 }
 
-// operatorOfThisVersion reports whether an operator has the plugin's version. Only then must the installed CRDs match the
-// plugin's.
+// operatorOfThisVersion reports whether an operator has the plugin's version. Only then must the
+// installed CRDs match the plugin's.
 func (ch *Checker) operatorOfThisVersion(ctx context.Context) bool {
 	found, err := installation.Find(ctx, ch.Client)
-	return err == nil && slices.ContainsFunc(found, func(i installation.Installation) bool { return i.Version == version.Get().Version })
+	return err == nil &&
+		slices.ContainsFunc(found, func(i installation.Installation) bool { return i.Version == version.Get().Version })
 }
 
 // missingFields returns the fields of the plugin's CRD that the installed CRD lacks.
@@ -97,7 +99,9 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 		}
 	}
 	if lost := Lost(crd.Status.StoredVersions, defined); len(lost) > 0 {
-		s.fail(CodeStoredVersion, plural, "stored as "+strings.Join(lost, ", ")+", a version that the CRD no longer has", "rewrite all objects before the next upgrade")
+		s.fail(CodeStoredVersion, plural,
+			"stored as "+strings.Join(lost, ", ")+", a version that the CRD no longer has",
+			"rewrite all objects before the next upgrade")
 		return
 	}
 	text := "served, stored as " + strings.Join(crd.Status.StoredVersions, ", ")
@@ -127,7 +131,12 @@ func (ch *Checker) operators(ctx context.Context, server Server) []Row {
 	return rows
 }
 
-func (ch *Checker) operator(ctx context.Context, server Server, i installation.Installation, all []installation.Installation) []Row {
+func (ch *Checker) operator(
+	ctx context.Context,
+	server Server,
+	i installation.Installation,
+	all []installation.Installation,
+) []Row {
 	s := &section{group: "Operator in " + i.Namespace}
 	switch v := installation.SkewOf(i, ch.Self); {
 	case v.Level == installation.Incompatible:
@@ -141,13 +150,16 @@ func (ch *Checker) operator(ctx context.Context, server Server, i installation.I
 	}
 	for _, other := range all {
 		if both := i.Overlaps(other.WatchNamespaces()); other.Namespace != i.Namespace && both != "" {
-			s.fail(CodeOtherOperator, "other operator", fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, both), "uninstall one of them, or use different --watch-namespaces")
+			s.fail(CodeOtherOperator, "other operator",
+				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, both),
+				"uninstall one of them, or use different --watch-namespaces")
 		}
 	}
 	if i.Owner != nil {
 		s.ok("managed by", i.Owner.String()+": "+i.Owner.Upgrade)
 	} else if i.Settings == nil {
-		s.warn(CodeNoSettings, "settings", "unknown: "+i.SettingsError, i.UpgradeCommand(ch.Self)+" with the options that you want")
+		s.warn(CodeNoSettings, "settings", "unknown: "+i.SettingsError,
+			i.UpgradeCommand(ch.Self)+" with the options that you want")
 	}
 	ch.controllers(ctx, s, i)
 	ch.leader(ctx, s, server, i.Namespace)
@@ -166,7 +178,9 @@ func (ch *Checker) controllers(ctx context.Context, s *section, i installation.I
 		return
 	}
 	var pods corev1.PodList
-	if err := ch.Client.List(ctx, &pods, client.InNamespace(i.Namespace), client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err == nil {
+	if err := ch.Client.List(ctx, &pods, client.InNamespace(i.Namespace), client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err == nil {
 		for _, p := range pods.Items {
 			if why := installation.PodWaits(&p); why != "" {
 				text += "; " + p.Name + ": " + why
@@ -187,19 +201,23 @@ func (ch *Checker) leader(ctx context.Context, s *section, server Server, namesp
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
-		s.fail(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist", "see the logs of the controllers")
+		s.fail(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist",
+			"see the logs of the controllers")
 		return
 	case err != nil:
 		s.unseen("leader", err)
 		return
 	}
 	if l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == "" {
-		s.fail(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder", "see the logs of the controllers")
+		s.fail(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder",
+			"see the logs of the controllers")
 		return
 	}
 	if written, ok := cluster.LastWritten(l.ManagedFields); ok && !server.Date.IsZero() {
 		if age := server.Date.Sub(written); age > leaderFresh {
-			s.fail(CodeLeaderLock, "leader", fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, humanize.Age(age)), "see the logs of the controllers")
+			s.fail(CodeLeaderLock, "leader",
+				fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, humanize.Age(age)),
+				"see the logs of the controllers")
 			return
 		}
 	}
@@ -248,7 +266,8 @@ func (ch *Checker) rules(ctx context.Context, s *section, i installation.Install
 		}
 	}
 	if len(missing) > 0 {
-		s.fail(CodeOperatorRules, "roles", strings.Join(missing, "; "), i.UpgradeCommand(ch.Self)+" as a cluster administrator")
+		s.fail(CodeOperatorRules, "roles", strings.Join(missing, "; "),
+			i.UpgradeCommand(ch.Self)+" as a cluster administrator")
 		return
 	}
 	s.ok("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
@@ -263,7 +282,10 @@ func lacking(want, have []rbacv1.PolicyRule) []string {
 			for _, r := range w.Resources {
 				for _, v := range w.Verbs {
 					if !slices.ContainsFunc(have, func(h rbacv1.PolicyRule) bool {
-						return len(h.ResourceNames) == 0 && covers(h.APIGroups, g) && covers(h.Resources, r) && covers(h.Verbs, v)
+						return len(h.ResourceNames) == 0 &&
+							covers(h.APIGroups, g) &&
+							covers(h.Resources, r) &&
+							covers(h.Verbs, v)
 					}) {
 						name := v + " " + r
 						if g != "" {

@@ -34,15 +34,22 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 		}
 	}
 	if len(denied) > 0 {
-		s.fail(CodePermission, "to install", "you are not allowed to "+strings.Join(denied, "; "), "ask a cluster administrator to install, or to grant you these verbs")
+		s.fail(CodePermission, "to install", "you are not allowed to "+strings.Join(denied, "; "),
+			"ask a cluster administrator to install, or to grant you these verbs")
 		return s.rows
 	}
 	s.ok("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(kinds(objects))))
-	grant := authorizationv1.ResourceAttributes{Group: "rbac.authorization.k8s.io", Resource: "clusterroles", Verb: "escalate"}
+	grant := authorizationv1.ResourceAttributes{
+		Group:    "rbac.authorization.k8s.io",
+		Resource: "clusterroles",
+		Verb:     "escalate",
+	}
 	all := authorizationv1.ResourceAttributes{Group: "*", Resource: "*", Verb: "*"}
 	if ok, err := ch.may(ctx, grant); err == nil && !ok {
 		if ok, err := ch.may(ctx, all); err == nil && !ok {
-			s.warn(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have", "the API server rejects the operator's roles unless you have all their rules; use a cluster administrator's account")
+			s.warn(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have",
+				"the API server rejects the operator's roles unless you have all their rules; "+
+					"use a cluster administrator's account")
 			return s.rows
 		}
 	}
@@ -60,8 +67,8 @@ func kinds(objects []*unstructured.Unstructured) []string {
 	return out
 }
 
-// needed returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create for an
-// object that does not exist yet.
+// needed returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create
+// for an object that does not exist yet.
 func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
 	var out []authorizationv1.ResourceAttributes
 	for _, u := range objects {
@@ -74,7 +81,12 @@ func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1
 			plural = "customresourcedefinitions"
 		}
 		for _, verb := range []string{"create", "patch"} {
-			a := authorizationv1.ResourceAttributes{Group: gvk.Group, Resource: plural, Verb: verb, Namespace: u.GetNamespace()}
+			a := authorizationv1.ResourceAttributes{
+				Group:     gvk.Group,
+				Resource:  plural,
+				Verb:      verb,
+				Namespace: u.GetNamespace(),
+			}
 			if !slices.Contains(out, a) {
 				out = append(out, a)
 			}
@@ -84,7 +96,9 @@ func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1
 }
 
 func (ch *Checker) may(ctx context.Context, a authorizationv1.ResourceAttributes) (bool, error) {
-	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &a}}
+	review := &authorizationv1.SelfSubjectAccessReview{
+		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &a},
+	}
 	if err := ch.Client.Create(ctx, review); err != nil {
 		return false, fmt.Errorf("check whether you are allowed to %s: %w", describeAccess(a), err)
 	}

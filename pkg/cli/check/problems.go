@@ -16,13 +16,18 @@ func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) 
 		topic := cmp.Or(p.Topic, "problem")
 		code := cmp.Or(p.Code, CodeVerdict)
 		switch {
-		case p.OfBackups(), p.Reason == "NotFailoverReady" && slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeNotSafe }):
+		case p.OfBackups(),
+			p.Reason == "NotFailoverReady" &&
+				slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeNotSafe }):
 			continue // these have rows with more details
 		case p.Reason == v1alpha1.ReasonExpansionUnsupported:
 			code = CodeVolume
 		case p.Reason == v1alpha1.ReasonLogBackupMissing:
 			p.Fix = slices.Insert(p.Fix, 0, "schedule log backups")
-		case topic == "databases" && slices.Contains([]string{v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, p.Reason):
+		case topic == "databases" &&
+			slices.Contains([]string{
+				v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
+			}, p.Reason):
 			p.Message = "missing now: " + p.Message
 		case topic == "databases":
 			p.Message = "missing after a failover: " + p.Message

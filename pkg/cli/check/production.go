@@ -30,8 +30,8 @@ import (
 // rowNone is the name of the row that says that there is no group or instance.
 const rowNone = "none"
 
-// ForProduction returns the rows with each note, except advice, turned into a warning. Finding no group or instance is a warning
-// too, so that a mistyped namespace does not pass the check.
+// ForProduction returns the rows with each note, except advice, turned into a warning. Finding no group or instance is
+// a warning too, so that a mistyped namespace does not pass the check.
 func ForProduction(rows []Row) []Row {
 	rows = slices.Clone(rows)
 	for i := range rows {
@@ -75,13 +75,14 @@ func judgeWaste(s *section, resource client.Object, self cmdline.Program) {
 		s.advise(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
 	if v.Instance != nil && len(v.Instance.Status.AutoCloseDatabases) > 0 {
-		s.advise(CodeAutoClose, "AUTO_CLOSE", "the plan cache is cleared each time that one of these databases closes: "+
-			backups.Printable(strings.Join(v.Instance.Status.AutoCloseDatabases, ", ")), explain+CodeAutoClose)
+		s.advise(CodeAutoClose, "AUTO_CLOSE",
+			"the plan cache is cleared each time that one of these databases closes: "+
+				backups.Printable(strings.Join(v.Instance.Status.AutoCloseDatabases, ", ")), explain+CodeAutoClose)
 	}
 }
 
-// judgePullSecret reports a missing pull Secret. That is only a note, because the nodes may have their own credentials for
-// the registry.
+// judgePullSecret reports a missing pull Secret. That is only a note, because the nodes may have their
+// own credentials for the registry.
 func judgePullSecret(s *section, resource client.Object, operators []installation.Installation, self cmdline.Program) {
 	for _, operator := range operators {
 		if operator.Settings == nil || !operator.Watches(resource.GetNamespace()) {
@@ -93,8 +94,8 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 	}
 }
 
-// judgeMemory reports servers without a memory limit. It looks at the pods too, because a LimitRange can set a limit that
-// the spec lacks.
+// judgeMemory reports servers without a memory limit. It looks at the pods too, because a LimitRange can
+// set a limit that the spec lacks.
 func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resize string) {
 	if !spec.Resources.Limits.Memory().IsZero() || spec.MSSQLConf["memory.memorylimitmb"] != "" {
 		return
@@ -105,7 +106,12 @@ func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resiz
 		return
 	}
 	s.rows = append(s.rows, Row{
-		Group: s.group, Name: "memory", Status: Note, Code: CodeNoMemoryLimit, Message: unlimited, Hint: resize + " --memory SIZE",
+		Group:    s.group,
+		Name:     "memory",
+		Status:   Note,
+		Code:     CodeNoMemoryLimit,
+		Message:  unlimited,
+		Hint:     resize + " --memory SIZE",
 		released: unlimited + "; " + resize + " --memory sets one",
 	})
 }
@@ -119,28 +125,41 @@ func lacksMemoryLimit(p corev1.Pod) bool {
 // judgeSingleReplica names a group that has nothing to fail over to.
 func judgeSingleReplica(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
 	if len(g.Replicas()) == 1 {
-		s.note(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group", self.Command("scale", g.Name, "--replicas", "3"))
+		s.note(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group",
+			self.Command("scale", g.Name, "--replicas", "3"))
 	}
 }
 
-// judgeBackups repeats what the operator has read in the backup history of the servers. setUp is the command that lets the
-// operator take the backups.
+// judgeBackups repeats what the operator has read in the backup history of the servers. setUp is the command that lets
+// the operator take the backups.
 func judgeBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUp string) {
 	explain := self.Name + " explain "
 	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
 	switch c := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case c == nil:
-		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs", explain+v1alpha1.ReasonBackupsUnknown)
+		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups",
+			"unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs",
+			explain+v1alpha1.ReasonBackupsUnknown)
 	case c.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
 		// The condition outlasts a switchover.
-		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+available.Message, explain+v1alpha1.ReasonBackupsUnknown)
+		s.note(
+			reasons.Code(v1alpha1.ReasonBackupsUnknown),
+			"backups",
+			"unknown: "+available.Message,
+			explain+v1alpha1.ReasonBackupsUnknown,
+		)
 	case c.Status == metav1.ConditionTrue:
 		s.ok("backups", c.Message+"; the files are not checked")
 	case c.Status == metav1.ConditionFalse:
 		s.note(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", c.Message,
 			"let the operator take backups: "+setUp+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)
 	default:
-		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+c.Message, explain+v1alpha1.ReasonBackupsUnknown)
+		s.note(
+			reasons.Code(v1alpha1.ReasonBackupsUnknown),
+			"backups",
+			"unknown: "+c.Message,
+			explain+v1alpha1.ReasonBackupsUnknown,
+		)
 	}
 }
 
@@ -173,9 +192,12 @@ func (a *alertRules) judge(ctx context.Context, s *section, namespace string) {
 	case err == nil:
 		s.ok("alerts", rule+" exists; whether Prometheus loads it is not checked")
 	case meta.IsNoMatchError(err):
-		s.note(CodeNoAlerts, "alerts", "the operator's alerts are not installed: the cluster has no CRD for PrometheusRule; other monitoring is not checked", explain)
+		s.note(CodeNoAlerts, "alerts",
+			"the operator's alerts are not installed: the cluster has no CRD for PrometheusRule; "+
+				"other monitoring is not checked", explain)
 	case apierrors.IsNotFound(err):
-		s.note(CodeNoAlerts, "alerts", "the operator's alerts are not installed: there is no "+rule, "add them with upgrade --monitoring; "+explain)
+		s.note(CodeNoAlerts, "alerts", "the operator's alerts are not installed: there is no "+rule,
+			"add them with upgrade --monitoring; "+explain)
 	default:
 		s.note(CodeUnseen, "alerts", fmt.Sprintf("unknown: cannot read %s: %v", rule, err), "")
 	}

@@ -15,8 +15,16 @@ import (
 func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 	t.Parallel()
 	for edition, want := range map[v1alpha1.Edition][2]Status{ // of a group, of an instance
-		"": {Note, Note}, "Developer": {Note, Note}, "StandardDeveloper": {Note, Note}, "EnterpriseDeveloper": {Note, Note}, "Evaluation": {Note, Note},
-		"Express": {Note, OK}, "Standard": {Note, OK}, "Web": {Note, OK}, "Enterprise": {OK, OK}, "EnterpriseCore": {OK, OK},
+		"":                    {Note, Note},
+		"Developer":           {Note, Note},
+		"StandardDeveloper":   {Note, Note},
+		"EnterpriseDeveloper": {Note, Note},
+		"Evaluation":          {Note, Note},
+		"Express":             {Note, OK},
+		"Standard":            {Note, OK},
+		"Web":                 {Note, OK},
+		"Enterprise":          {OK, OK},
+		"EnterpriseCore":      {OK, OK},
 	} {
 		s := &section{}
 		judgeEdition(s, edition, "16.0.1.1", true, program)
@@ -30,16 +38,26 @@ func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 	t.Parallel()
 	limit := corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("4Gi")}}
-	limited := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName, Resources: limit}}}}
-	sidecar := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName}, {Name: "proxy", Resources: limit}}}}
+	limited := corev1.Pod{
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName, Resources: limit}}},
+	}
+	sidecar := corev1.Pod{
+		Spec: corev1.PodSpec{
+			Containers: []corev1.Container{{Name: v1alpha1.ContainerName}, {Name: "proxy", Resources: limit}},
+		},
+	}
 	for name, c := range map[string]struct {
 		spec  v1alpha1.ServerSpec
 		pods  []corev1.Pod
 		notes int
 	}{
-		"no limit":                  {spec: v1alpha1.ServerSpec{}, pods: nil, notes: 1},
-		"a limit in the spec":       {spec: v1alpha1.ServerSpec{Resources: limit}, pods: nil, notes: 0},
-		"a limit of the server's":   {spec: v1alpha1.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}}, pods: nil, notes: 0},
+		"no limit":            {spec: v1alpha1.ServerSpec{}, pods: nil, notes: 1},
+		"a limit in the spec": {spec: v1alpha1.ServerSpec{Resources: limit}, pods: nil, notes: 0},
+		"a limit of the server's": {
+			spec:  v1alpha1.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}},
+			pods:  nil,
+			notes: 0,
+		},
 		"a limit from a LimitRange": {spec: v1alpha1.ServerSpec{}, pods: []corev1.Pod{limited}, notes: 0},
 		"one pod without":           {spec: v1alpha1.ServerSpec{}, pods: []corev1.Pod{limited, sidecar}, notes: 1},
 	} {
@@ -49,7 +67,11 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 		if len(r.Notes) != c.notes || r.Status != OK {
 			t.Errorf("%s: %+v", name, r)
 		}
-		if c.notes > 0 && (len(r.Rows) != 1 || r.Rows[0].Status != OK || r.Rows[0].Code != "" || !strings.HasSuffix(r.Rows[0].Message, "--memory sets one")) {
+		if c.notes > 0 &&
+			(len(r.Rows) != 1 ||
+				r.Rows[0].Status != OK ||
+				r.Rows[0].Code != "" ||
+				!strings.HasSuffix(r.Rows[0].Message, "--memory sets one")) {
 			t.Errorf("%s: the row of 0.2.0 is gone: %+v", name, r.Rows)
 		}
 	}
@@ -58,11 +80,18 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 	t.Parallel()
 	for status, want := range map[metav1.ConditionStatus]string{
-		"True": "ok  backups: text; the files", "False": "note MSSQL3040 backups: text", "Unknown": "note MSSQL3041 backups: unknown: text", "": "note MSSQL3041 backups: unknown: the operator",
+		"True":    "ok  backups: text; the files",
+		"False":   "note MSSQL3040 backups: text",
+		"Unknown": "note MSSQL3041 backups: unknown: text",
+		"":        "note MSSQL3041 backups: unknown: the operator",
 	} {
 		conditions := []metav1.Condition{{Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionTrue}}
 		if status != "" {
-			conditions = append(conditions, metav1.Condition{Type: v1alpha1.ConditionDatabasesBackedUp, Status: status, Message: "text"})
+			conditions = append(conditions, metav1.Condition{
+				Type:    v1alpha1.ConditionDatabasesBackedUp,
+				Status:  status,
+				Message: "text",
+			})
 		}
 		s := &section{}
 		if judgeBackups(s, conditions, program, ""); len(s.rows) != 1 || !strings.HasPrefix(say(s)[0], want) {
@@ -77,7 +106,10 @@ func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{}, program)
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{UncheckedCount: 2, Unchecked: []string{"hr", "ledger"}}, program)
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{Unknown: true}, program)
-	if rows := ForProduction(s.rows); rows[0].Status != OK || rows[1].Status != Warn || !strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") || rows[2].Status != Warn {
+	if rows := ForProduction(s.rows); rows[0].Status != OK ||
+		rows[1].Status != Warn ||
+		!strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") ||
+		rows[2].Status != Warn {
 		t.Errorf("%q", say(s))
 	}
 }
@@ -88,7 +120,11 @@ func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 	server := &metav1.ObjectMeta{Name: "sales"}
 	d := v1alpha1.SQLServerDatabase{}
 	d.Name, d.Spec.ServerRef.Name = "hr", server.Name
-	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, LastTransitionTime: metav1.NewTime(added)}}
+	d.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionReady,
+		Status:             metav1.ConditionTrue,
+		LastTransitionTime: metav1.NewTime(added),
+	}}
 	for age, rows := range map[time.Duration]int{2 * time.Second: 1, newFor: 0} {
 		s := &section{}
 		if judgeNewDatabases(s, server, []v1alpha1.SQLServerDatabase{d}, added.Add(age)); len(s.rows) != rows {
@@ -111,7 +147,10 @@ func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 	in.Status.AutoCloseDatabases = []string{"hr", "ledger"}
 	judgeWaste(s, in, program)
 	r := Summarize(ForProduction(s.rows))
-	if r.Status != OK || len(r.Notes) != 2 || !strings.Contains(r.Notes[0].Message, "at most 24 cores") || !strings.HasSuffix(r.Notes[1].Message, "hr, ledger") {
+	if r.Status != OK ||
+		len(r.Notes) != 2 ||
+		!strings.Contains(r.Notes[0].Message, "at most 24 cores") ||
+		!strings.HasSuffix(r.Notes[1].Message, "hr, ledger") {
 		t.Errorf("%+v", r)
 	}
 }

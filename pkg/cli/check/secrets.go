@@ -16,13 +16,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// soonEnds is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at least a
-// year, and are renewed in the last third of that time.
+// soonEnds is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at
+// least a year, and are renewed in the last third of that time.
 const soonEnds = 30 * 24 * time.Hour
 
-// secrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys or
-// passwords from them.
-func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object, spec *v1alpha1.ServerSpec, replicas, masterKeys []string, now time.Time) {
+// secrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys
+// or passwords from them.
+func (ch *Checker) secrets(
+	ctx context.Context,
+	s *section,
+	owner client.Object,
+	spec *v1alpha1.ServerSpec,
+	replicas, masterKeys []string,
+	now time.Time,
+) {
 	sa, saKey := spec.SAPasswordSecret(owner.GetName())
 	ns := owner.GetNamespace()
 	var missing, present []string
@@ -56,7 +63,8 @@ func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object,
 		!look(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !look(sa, saKey) {
 		return
 	}
-	if g, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); g.Contained() != "" && !look(v1alpha1.MachineKeySecretName(g.Name), v1alpha1.MachineKeyEntry) {
+	if g, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); g.Contained() != "" &&
+		!look(v1alpha1.MachineKeySecretName(g.Name), v1alpha1.MachineKeyEntry) {
 		return
 	}
 	if ad := spec.ActiveDirectory; ad != nil && !look(ad.KeytabSecretRef.Name, ad.KeytabSecretRef.Key) {
@@ -67,11 +75,13 @@ func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object,
 			return
 		}
 	}
-	if own := spec.EncryptionSecret(); own != "" && !look(own, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey) {
+	if own := spec.EncryptionSecret(); own != "" &&
+		!look(own, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey) {
 		return
 	}
 	if len(missing) > 0 {
-		s.fail(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "), "restore them from a backup of the cluster; the Secret of sa can also be created again")
+		s.fail(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "),
+			"restore them from a backup of the cluster; the Secret of sa can also be created again")
 	} else {
 		s.ok("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
 	}
@@ -114,7 +124,9 @@ func judgeCertificates(s *section, ends []ending, now time.Time) {
 	text := fmt.Sprintf("%s ends in %s (%s)", first.name, humanize.Age(left), humanize.RFC3339(first.at))
 	switch {
 	case left <= 0:
-		s.fail(CodeCertificate, "certificates", fmt.Sprintf("%s has ended on %s", first.name, humanize.RFC3339(first.at)), "delete that Secret: the operator recreates it; then restart the replica")
+		s.fail(CodeCertificate, "certificates",
+			fmt.Sprintf("%s has ended on %s", first.name, humanize.RFC3339(first.at)),
+			"delete that Secret: the operator recreates it; then restart the replica")
 	case left < soonEnds:
 		s.warn(CodeCertificate, "certificates", text, "the operator should have renewed it; see the operator's logs")
 	default:

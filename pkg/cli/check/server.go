@@ -33,7 +33,9 @@ func AskServer(config *rest.Config, clk clock.PassiveClock) func(context.Context
 		if err != nil {
 			return Server{}, fmt.Errorf("ask for the version: %w", err)
 		}
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(base.String(), "/")+"/version", nil)
+		req, err := http.NewRequestWithContext(
+			ctx, http.MethodGet, strings.TrimSuffix(base.String(), "/")+"/version", nil,
+		)
 		if err != nil {
 			return Server{}, fmt.Errorf("ask for the version: %w", err)
 		}

@@ -8,9 +8,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
-// judgeStandby gives the verdict on a standby or a closed source, and returns false for any other server. Neither has clients, so
-// failover and addresses do not matter.
-func judgeStandby(s *section, phase v1alpha1.Phase, conditions []metav1.Condition, restore *v1alpha1.ServerRestoreStatus, look string) bool {
+// judgeStandby gives the verdict on a standby or a closed source, and returns false for any other server. Neither has
+// clients, so failover and addresses do not matter.
+func judgeStandby(
+	s *section,
+	phase v1alpha1.Phase,
+	conditions []metav1.Condition,
+	restore *v1alpha1.ServerRestoreStatus,
+	look string,
+) bool {
 	c := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
 	if c == nil || (phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed) {
 		return false

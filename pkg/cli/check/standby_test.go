@@ -10,10 +10,17 @@ import (
 
 func TestStandby_ThatLacksADatabaseIsAWarning(t *testing.T) {
 	t.Parallel()
-	conditions := []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStandby}}
+	conditions := []metav1.Condition{{
+		Type:   v1alpha1.ConditionAvailable,
+		Status: metav1.ConditionFalse,
+		Reason: v1alpha1.ReasonStandby,
+	}}
 	for restored, want := range map[int32]Status{3: Warn, 4: OK} {
 		s := &section{}
-		if judgeStandby(s, v1alpha1.PhaseStandby, conditions, &v1alpha1.ServerRestoreStatus{RestoredDatabases: restored, TotalDatabases: 4}, ""); s.rows[0].Status != want {
+		if judgeStandby(s, v1alpha1.PhaseStandby, conditions, &v1alpha1.ServerRestoreStatus{
+			RestoredDatabases: restored,
+			TotalDatabases:    4,
+		}, ""); s.rows[0].Status != want {
 			t.Errorf("with %d of 4 databases: %q", restored, say(s))
 		}
 	}

@@ -12,7 +12,12 @@ import (
 
 func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	t.Parallel()
-	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
+	c := []metav1.Condition{{
+		Type:    v1alpha1.ConditionUsersHaveLogins,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonOrphanedUsers,
+		Message: "user web",
+	}}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	i := &v1alpha1.SQLServerInstance{}
 	g.Status.Conditions = c
@@ -22,7 +27,9 @@ func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, nil, nil)
 	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"}, nil, nil)
 	for _, s := range []*section{ofGroup, ofInstance} {
-		if !slices.ContainsFunc(s.rows, func(r Row) bool { return r.Status == Warn && r.Message == "user web" && r.Code == "MSSQL3043" }) {
+		if !slices.ContainsFunc(s.rows, func(r Row) bool {
+			return r.Status == Warn && r.Message == "user web" && r.Code == "MSSQL3043"
+		}) {
 			t.Errorf("got %+v", s.rows)
 		}
 	}

@@ -24,8 +24,8 @@ import (
 // versionsTimeout limits Versions.Read.
 const versionsTimeout = 5 * time.Second
 
-// Versions is the document of the verb version: the versions of the plugin, the operators, the CRDs, the instance managers
-// and the servers. Within v1, keys are only added.
+// Versions is the document of the verb version: the versions of the plugin, the operators, the CRDs, the instance
+// managers and the servers. Within v1, keys are only added.
 type Versions struct {
 	APIVersion string       `json:"apiVersion"`
 	Kind       string       `json:"kind"`
@@ -84,12 +84,25 @@ type ManagerVersion struct {
 
 // NewVersions returns a document with only the plugin's version. Read adds the rest.
 func NewVersions() *Versions {
-	return &Versions{APIVersion: "cli.kubectl-mssql.io/v1", Kind: "Version", Plugin: version.Get(),
-		Operators: []OperatorVersion{}, Definitions: []DefinitionVersions{}, Servers: []ServerVersions{}, Errors: []string{}}
+	return &Versions{
+		APIVersion:  "cli.kubectl-mssql.io/v1",
+		Kind:        "Version",
+		Plugin:      version.Get(),
+		Operators:   []OperatorVersion{},
+		Definitions: []DefinitionVersions{},
+		Servers:     []ServerVersions{},
+		Errors:      []string{},
+	}
 }
 
 // Read adds the versions of the cluster; what cannot be read is an error in the document.
-func (d *Versions) Read(ctx context.Context, c client.Client, ask func(context.Context) (Server, error), managers cluster.Asker, namespace string) {
+func (d *Versions) Read(
+	ctx context.Context,
+	c client.Client,
+	ask func(context.Context) (Server, error),
+	managers cluster.Asker,
+	namespace string,
+) {
 	ctx, cancel := context.WithTimeout(ctx, versionsTimeout)
 	defer cancel()
 	server, err := ask(ctx)
@@ -115,7 +128,12 @@ func operatorVersions(ctx context.Context, c client.Client) ([]OperatorVersion, 
 	found, err := installation.Find(ctx, c)
 	out := make([]OperatorVersion, 0, len(found))
 	for _, i := range found {
-		op := OperatorVersion{Namespace: i.Namespace, Image: i.Image, Version: i.Version, WatchNamespaces: i.WatchNamespaces()}
+		op := OperatorVersion{
+			Namespace:       i.Namespace,
+			Image:           i.Image,
+			Version:         i.Version,
+			WatchNamespaces: i.WatchNamespaces(),
+		}
 		op.Ready, op.Replicas = i.Replicas()
 		if op.WatchNamespaces == nil {
 			op.WatchNamespaces = []string{}
@@ -146,7 +164,11 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 		if err != nil {
 			return out, fmt.Errorf("read the CRDs: %w", err)
 		}
-		def := DefinitionVersions{Name: crd.Name, Served: []string{}, StoredVersions: append([]string{}, crd.Status.StoredVersions...)}
+		def := DefinitionVersions{
+			Name:           crd.Name,
+			Served:         []string{},
+			StoredVersions: append([]string{}, crd.Status.StoredVersions...),
+		}
 		for _, v := range crd.Spec.Versions {
 			if v.Served {
 				def.Served = append(def.Served, v.Name)
@@ -158,7 +180,12 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 }
 
 // serverVersions lists the groups and instances of all namespaces or, if that is forbidden, of the given one.
-func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]ServerVersions, error) {
+func serverVersions(
+	ctx context.Context,
+	c client.Client,
+	asker cluster.Asker,
+	namespace string,
+) ([]ServerVersions, error) {
 	out := []ServerVersions{}
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
@@ -171,7 +198,10 @@ func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, n
 			return out, fmt.Errorf("list groups and instances: %w", err)
 		}
 	}
-	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName})
+	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+		v1alpha1.LabelName:      v1alpha1.AppName,
+	})
 	said := managerVersions(ctx, asker, pods.Items)
 	managers := map[string][]ManagerVersion{}
 	for i := range pods.Items {
@@ -189,7 +219,13 @@ func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, n
 		if m == nil {
 			m = []ManagerVersion{}
 		}
-		out = append(out, ServerVersions{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName(), SQLServer: build, Managers: m})
+		out = append(out, ServerVersions{
+			Kind:      kind,
+			Namespace: o.GetNamespace(),
+			Name:      o.GetName(),
+			SQLServer: build,
+			Managers:  m,
+		})
 	}
 	for i := range groups.Items {
 		add("SQLServerAvailabilityGroup", &groups.Items[i], groups.Items[i].Status.Version)
@@ -203,7 +239,13 @@ func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, n
 	return out, nil
 }
 
-func listAnywhere(ctx context.Context, c client.Client, list client.ObjectList, namespace string, opts ...client.ListOption) error {
+func listAnywhere(
+	ctx context.Context,
+	c client.Client,
+	list client.ObjectList,
+	namespace string,
+	opts ...client.ListOption,
+) error {
 	err := c.List(ctx, list, opts...)
 	if apierrors.IsForbidden(err) && namespace != "" {
 		return c.List(ctx, list, append(opts, client.InNamespace(namespace))...)

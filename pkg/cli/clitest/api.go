@@ -39,7 +39,8 @@ type Request struct {
 // are created, but nothing stays of them.
 func (r Request) Write() bool {
 	switch {
-	case r.DryRun, strings.HasSuffix(r.Resource, "reviews"), strings.HasSuffix(r.Resource, "/portforward"), strings.HasSuffix(r.Resource, "/proxy"):
+	case r.DryRun, strings.HasSuffix(r.Resource, "reviews"), strings.HasSuffix(r.Resource, "/portforward"),
+		strings.HasSuffix(r.Resource, "/proxy"):
 		return false
 	}
 	switch r.Verb {
@@ -101,9 +102,15 @@ type refusal struct {
 func Start(t testing.TB) *API {
 	t.Helper()
 	a := &API{
-		objects: map[objectKey]*unstructured.Unstructured{}, version: 100,
-		logs: map[string]string{}, forwards: map[string]string{}, pages: map[string]string{}, gates: map[string]*gate{},
-		watchers: map[*watcher]bool{}, changed: make(chan struct{}), absent: map[string]bool{},
+		objects:  map[objectKey]*unstructured.Unstructured{},
+		version:  100,
+		logs:     map[string]string{},
+		forwards: map[string]string{},
+		pages:    map[string]string{},
+		gates:    map[string]*gate{},
+		watchers: map[*watcher]bool{},
+		changed:  make(chan struct{}),
+		absent:   map[string]bool{},
 	}
 	a.server = httptest.NewServer(a)
 	t.Cleanup(func() {
@@ -362,7 +369,12 @@ func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
 			u.SetGeneration(1)
 		}
 	}
-	a.objects[objectKey{group: k.group, resource: k.resource, namespace: u.GetNamespace(), name: u.GetName()}] = u.DeepCopy()
+	a.objects[objectKey{
+		group:     k.group,
+		resource:  k.resource,
+		namespace: u.GetNamespace(),
+		name:      u.GetName(),
+	}] = u.DeepCopy()
 	a.notify(event, k, u)
 }
 

@@ -37,7 +37,9 @@ func TestAPI_StoresPatchesAndDeletes(t *testing.T) {
 	a := clitest.Start(t)
 	c := newClient(t, a)
 	ctx := t.Context()
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "x", Name: "demo", Labels: map[string]string{"a": "1"}}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "x", Name: "demo", Labels: map[string]string{"a": "1"}},
+	}
 	if err := c.Create(ctx, g); err != nil {
 		t.Fatal(err)
 	}
@@ -88,13 +90,19 @@ func TestAPI_ApplyCreatesThenChangesNothing(t *testing.T) {
 	a := clitest.Start(t)
 	c := newClient(t, a)
 	u := func() *unstructured.Unstructured {
-		return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap",
-			"metadata": map[string]any{"name": "a", "namespace": "b"}, "data": map[string]any{"k": "v"}}}
+		return &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": "v1",
+			"kind":       "ConfigMap",
+			"metadata":   map[string]any{"name": "a", "namespace": "b"},
+			"data":       map[string]any{"k": "v"},
+		}}
 	}
 	first := u()
 	second := u()
 	for _, o := range []*unstructured.Unstructured{first, second} {
-		if err := c.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("t")); err != nil {
+		if err := c.Apply(
+			t.Context(), client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("t"),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -103,7 +111,9 @@ func TestAPI_ApplyCreatesThenChangesNothing(t *testing.T) {
 	}
 	dry := u()
 	dry.SetName("dry")
-	if err := c.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(dry), client.FieldOwner("t"), client.DryRunAll); err != nil {
+	if err := c.Apply(
+		t.Context(), client.ApplyConfigurationFromUnstructured(dry), client.FieldOwner("t"), client.DryRunAll,
+	); err != nil {
 		t.Fatal(err)
 	}
 	if a.Get("configmaps", "b", "dry") != nil {
@@ -140,7 +150,10 @@ func TestAPI_WatchesTellOfChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.Stop()
-	a.Add(t, &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "x"}})
+	a.Add(t, &corev1.ConfigMap{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "x"},
+	})
 	select {
 	case e := <-w.ResultChan():
 		if e.Type != "ADDED" {

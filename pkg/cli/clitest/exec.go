@@ -65,7 +65,9 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 		}
 	}
 	result := metav1.Status{Status: metav1.StatusSuccess}
-	if err := program(context.WithoutCancel(r.Context()), streams[corev1.StreamTypeStdin], streams[corev1.StreamTypeStdout]); err != nil {
+	if err := program(
+		context.WithoutCancel(r.Context()), streams[corev1.StreamTypeStdin], streams[corev1.StreamTypeStdout],
+	); err != nil {
 		fmt.Fprint(streams[corev1.StreamTypeStderr], err)
 		result = metav1.Status{Status: metav1.StatusFailure, Message: "command terminated with exit code 1"}
 	}

@@ -26,13 +26,21 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
 	case r.URL.Path == "/version":
-		answer(w, http.StatusOK, map[string]string{"major": "1", "minor": "36", "gitVersion": "v1.36.3", "platform": "linux/amd64"})
+		answer(w, http.StatusOK, map[string]string{
+			"major":      "1",
+			"minor":      "36",
+			"gitVersion": "v1.36.3",
+			"platform":   "linux/amd64",
+		})
 		return
 	case r.URL.Path == "/readyz" || r.URL.Path == "/livez" || r.URL.Path == "/healthz":
 		_, _ = io.WriteString(w, "ok") // a client that is gone reads nothing
 		return
 	case r.URL.Path == "/api":
-		answer(w, http.StatusOK, metav1.APIVersions{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIVersions"}, Versions: []string{"v1"}})
+		answer(w, http.StatusOK, metav1.APIVersions{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIVersions"},
+			Versions: []string{"v1"},
+		})
 		return
 	case r.URL.Path == "/apis":
 		answer(w, http.StatusOK, a.groupList())
@@ -146,7 +154,10 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 	if no {
 		switch code {
 		case http.StatusForbidden:
-			fail(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf("User \"test\" cannot %s resource %q in API group %q in the namespace %q", c.Verb, c.Resource, c.Group, c.Namespace)))
+			fail(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf(
+				"User \"test\" cannot %s resource %q in API group %q in the namespace %q",
+				c.Verb, c.Resource, c.Group, c.Namespace,
+			)))
 		case http.StatusUnauthorized:
 			fail(w, apierrors.NewUnauthorized("Unauthorized"))
 		case http.StatusConflict:
@@ -232,8 +243,10 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 		items = append(items, u.Object)
 	}
 	answer(w, http.StatusOK, map[string]any{
-		"apiVersion": c.kind.gvk().GroupVersion().String(), "kind": c.kind.kind + "List",
-		"metadata": map[string]any{"resourceVersion": fmt.Sprint(version)}, "items": items,
+		"apiVersion": c.kind.gvk().GroupVersion().String(),
+		"kind":       c.kind.kind + "List",
+		"metadata":   map[string]any{"resourceVersion": fmt.Sprint(version)},
+		"items":      items,
 	})
 }
 
@@ -251,7 +264,10 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource
 		fail(w, apierrors.NewNotFound(gr, c.Name))
 		return
 	}
-	answer(w, http.StatusOK, metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusSuccess})
+	answer(w, http.StatusOK, metav1.Status{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
+		Status:   metav1.StatusSuccess,
+	})
 }
 
 func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr schema.GroupResource) {

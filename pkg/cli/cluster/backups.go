@@ -45,7 +45,11 @@ func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string
 }
 
 // await fetches a page within a limit, and again in the same way while the instance manager lists its archive.
-func (p page) await(ctx context.Context, limit time.Duration, fetch func(context.Context, page) ([]byte, error)) ([]byte, error) {
+func (p page) await(
+	ctx context.Context,
+	limit time.Duration,
+	fetch func(context.Context, page) ([]byte, error),
+) ([]byte, error) {
 	again := time.NewTicker(timelinePause)
 	defer again.Stop()
 	for {
@@ -68,12 +72,15 @@ func HasRecoveryKey(policy *v1alpha1.BackupSpec) bool {
 	return policy.Managed() && policy.RecoveryPublicKey == ""
 }
 
-// RecoveryKeySaved reports whether a user has recorded that the recovery key of a server is stored outside the cluster. It
-// asks only for the metadata of the Secret, so the key stays in the cluster.
+// RecoveryKeySaved reports whether a user has recorded that the recovery key of a server is stored outside the cluster.
+// It asks only for the metadata of the Secret, so the key stays in the cluster.
 func RecoveryKeySaved(ctx context.Context, c client.Reader, namespace, name string) (bool, error) {
 	var secret metav1.PartialObjectMetadata
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: v1alpha1.RecoverySecretName(name)}, &secret); err != nil {
+	if err := c.Get(ctx, client.ObjectKey{
+		Namespace: namespace,
+		Name:      v1alpha1.RecoverySecretName(name),
+	}, &secret); err != nil {
 		return false, err
 	}
 	return secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", nil

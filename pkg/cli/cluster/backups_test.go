@@ -37,7 +37,8 @@ func TestTimeline_WaitsForAListing_AndRepeatsAnyOtherReason(t *testing.T) {
 	if got, err := managers.Timeline(t.Context(), "prod", "demo-0", "a&b"); err != nil || got.Archive != "demo-k3v9x2" {
 		t.Errorf("got %v, %v", got, err)
 	}
-	if _, err := managers.Timeline(t.Context(), "prod", "demo-0", "a&b"); err == nil || !strings.Contains(err.Error(), "refuses the key") {
+	if _, err := managers.Timeline(t.Context(), "prod", "demo-0", "a&b"); err == nil ||
+		!strings.Contains(err.Error(), "refuses the key") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -38,8 +38,8 @@ type Event struct {
 	UID string `json:"-"`
 }
 
-// EventsOf returns the events of a group or an instance and of its pods, PVCs and other objects, oldest first. It leaves out
-// the operator's own events.
+// EventsOf returns the events of a group or an instance and of its pods, PVCs and other objects, oldest first. It
+// leaves out the operator's own events.
 func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
 	concerns, err := belongsTo(ctx, c, ns, name)
 	if err != nil {
@@ -50,7 +50,12 @@ func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, e
 	return list, err
 }
 
-func readEvents(ctx context.Context, c client.Client, ns string, concerns func(corev1.ObjectReference) bool) ([]Event, error) {
+func readEvents(
+	ctx context.Context,
+	c client.Client,
+	ns string,
+	concerns func(corev1.ObjectReference) bool,
+) ([]Event, error) {
 	var list corev1.EventList
 	if err := c.List(ctx, &list, client.InNamespace(ns)); err != nil {
 		return []Event{}, fmt.Errorf("list events in namespace %s: %w", ns, err)
@@ -91,8 +96,18 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	}
 	names := map[string]bool{}
 	for _, n := range []string{
-		name, name + "-rw", name + "-ro", g.ListenerName(), g.ReadOnlyListenerName(), v1alpha1.LeaseName(name), v1alpha1.OperatorSecretName(name),
-		v1alpha1.CASecretName(name), v1alpha1.DefaultSAPasswordSecretName(name), v1alpha1.ConfigMapName(name), v1alpha1.ServiceAccountName(name), name + "-client",
+		name,
+		name + "-rw",
+		name + "-ro",
+		g.ListenerName(),
+		g.ReadOnlyListenerName(),
+		v1alpha1.LeaseName(name),
+		v1alpha1.OperatorSecretName(name),
+		v1alpha1.CASecretName(name),
+		v1alpha1.DefaultSAPasswordSecretName(name),
+		v1alpha1.ConfigMapName(name),
+		v1alpha1.ServiceAccountName(name),
+		name + "-client",
 	} {
 		names[n] = true
 	}
@@ -110,22 +125,26 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	}, nil
 }
 
-// OperatorEvents returns the events of the operator's pods and of its Lease. unseen describes the namespaces whose events
-// could not be read. Both are empty if the user may not list Deployments in all namespaces.
+// OperatorEvents returns the events of the operator's pods and of its Lease. unseen describes the namespaces whose
+// events could not be read. Both are empty if the user may not list Deployments in all namespaces.
 func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Event, unseen []string) {
 	var deployments appsv1.DeploymentList
-	if err := c.List(ctx, &deployments, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
+	if err := c.List(ctx, &deployments, client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err != nil {
 		return nil, nil // few users can list all namespaces, and few need to
 	}
 	for _, dep := range deployments.Items {
 		var found corev1.EventList
 		if err := c.List(ctx, &found, client.InNamespace(dep.Namespace)); err != nil {
-			unseen = append(unseen, fmt.Sprintf("the operator's events in namespace %s: %s", dep.Namespace, apierrors.ReasonForError(err)))
+			unseen = append(unseen,
+				fmt.Sprintf("the operator's events in namespace %s: %s", dep.Namespace, apierrors.ReasonForError(err)))
 			continue
 		}
 		for i := range found.Items {
 			e := &found.Items[i]
-			if (e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns) || strings.HasPrefix(e.InvolvedObject.Name, dep.Name) {
+			if (e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns) ||
+				strings.HasPrefix(e.InvolvedObject.Name, dep.Name) {
 				list = append(list, eventOf(e, "operator: "))
 			}
 		}
@@ -135,8 +154,15 @@ func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Eve
 
 func eventOf(e *corev1.Event, prefix string) Event {
 	out := Event{
-		First: e.FirstTimestamp.Time, Time: e.LastTimestamp.Time, Count: max(e.Count, 1), Type: e.Type, Reason: e.Reason, Code: reasons.Code(e.Reason),
-		Object: prefix + kindWord(e.InvolvedObject.Kind) + "/" + e.InvolvedObject.Name, Message: strings.TrimSpace(e.Message), UID: string(e.UID) + e.Namespace + "/" + e.Name,
+		First:   e.FirstTimestamp.Time,
+		Time:    e.LastTimestamp.Time,
+		Count:   max(e.Count, 1),
+		Type:    e.Type,
+		Reason:  e.Reason,
+		Code:    reasons.Code(e.Reason),
+		Object:  prefix + kindWord(e.InvolvedObject.Kind) + "/" + e.InvolvedObject.Name,
+		Message: strings.TrimSpace(e.Message),
+		UID:     string(e.UID) + e.Namespace + "/" + e.Name,
 	}
 	if !e.EventTime.IsZero() && out.First.IsZero() {
 		out.First = e.EventTime.Time

@@ -26,16 +26,27 @@ const managerProgram = "/controller/kubectl-mssql"
 // ErrExecForbidden means that the user may not start the receiver of an upload.
 var ErrExecForbidden = errors.New("you are not allowed to create pods/exec")
 
-// Receiver returns the function that runs the receiver of an upload in a pod. It tries SPDY first, which the API server passes on
-// without translating it, and then WebSockets, which some gateways require.
+// Receiver returns the function that runs the receiver of an upload in a pod. It tries SPDY first, which the API server
+// passes on without translating it, and then WebSockets, which some gateways require.
 func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 	return func(ctx context.Context, stdin io.Reader, stdout io.Writer) error {
 		cs, err := kubernetes.NewForConfig(config)
 		if err != nil {
 			return err
 		}
-		options := &corev1.PodExecOptions{Container: v1alpha1.ContainerName, Command: []string{managerProgram, "instance", "receive"}, Stdin: true, Stdout: true, Stderr: true}
-		target := cs.CoreV1().RESTClient().Post().Resource("pods").Namespace(namespace).Name(pod).SubResource("exec").VersionedParams(options, clientgoscheme.ParameterCodec).URL()
+		options := &corev1.PodExecOptions{
+			Container: v1alpha1.ContainerName,
+			Command:   []string{managerProgram, "instance", "receive"},
+			Stdin:     true,
+			Stdout:    true,
+			Stderr:    true,
+		}
+		target := cs.CoreV1().RESTClient().Post().Resource("pods").
+			Namespace(namespace).
+			Name(pod).
+			SubResource("exec").
+			VersionedParams(options, clientgoscheme.ParameterCodec).
+			URL()
 		overSPDY, spdyErr := remotecommand.NewSPDYExecutor(config, http.MethodPost, target)
 		overWebSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, target.String())
 		if err = errors.Join(spdyErr, err); err != nil {
@@ -46,7 +57,8 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 		streams := remotecommand.StreamOptions{Stdin: in, Stdout: stdout, Stderr: said}
 		err = overSPDY.StreamWithContext(ctx, streams)
 		if err != nil && !forbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {
-			if second := overWebSocket.StreamWithContext(ctx, streams); !httpstream.IsUpgradeFailure(second) || forbidden(second) {
+			if second := overWebSocket.StreamWithContext(ctx, streams); !httpstream.IsUpgradeFailure(second) ||
+				forbidden(second) {
 				err = second
 			}
 		}

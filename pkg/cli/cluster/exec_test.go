@@ -20,7 +20,10 @@ func TestReceiver_NamesTheMissingRightBehindAGatewayForWebSockets(t *testing.T) 
 		}
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusForbidden)
-		_, _ = io.WriteString(w, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"pods \"demo-0\" is forbidden"}`)
+		_, _ = io.WriteString(
+			w,
+			`{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","code":403,"message":"pods \"demo-0\" is forbidden"}`,
+		)
 	}))
 	defer gateway.Close()
 	err := Receiver(&rest.Config{Host: gateway.URL}, "data", "demo-0")(t.Context(), strings.NewReader(""), io.Discard)

@@ -23,8 +23,8 @@ type ServerClock interface {
 	ServerTime() (now time.Time, ok bool)
 }
 
-// LastWritten returns when the API server stored the latest change of an object, by its own clock and in whole seconds. ok
-// is false if the managed fields record no time.
+// LastWritten returns when the API server stored the latest change of an object, by its own clock and in whole seconds.
+// ok is false if the managed fields record no time.
 func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 	for _, f := range fields {
 		if f.Time != nil && f.Time.After(at) {
@@ -34,9 +34,9 @@ func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 	return at, !at.IsZero()
 }
 
-// LeaseAge returns the time since the Lease was last written, to a second and never negative. Both times come from the API
-// server, so the clocks of the user's machine, the operator and the nodes do not matter. known is false if either time is
-// missing.
+// LeaseAge returns the time since the Lease was last written, to a second and never negative. Both times
+// come from the API server, so the clocks of the user's machine, the operator and the nodes do not
+// matter. known is false if either time is missing.
 func LeaseAge(l *coordinationv1.Lease, clock ServerClock) (age time.Duration, known bool) {
 	written, ok := LastWritten(l.ManagedFields)
 	if !ok {

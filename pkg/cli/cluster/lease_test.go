@@ -28,10 +28,30 @@ func TestAge_IsByTheAPIServersClockOrNotKnown(t *testing.T) {
 		want   time.Duration
 		known  bool
 	}{
-		"the newest writer counts":              {fields: []metav1.ManagedFieldsEntry{at(time.Hour), at(41 * time.Second), {}, at(time.Minute)}, clock: fixed{now: now, ok: true}, want: 41 * time.Second, known: true},
-		"no time was kept":                      {fields: []metav1.ManagedFieldsEntry{{}}, clock: fixed{now: now, ok: true}, want: 0, known: false},
-		"the API server has told no time":       {fields: []metav1.ManagedFieldsEntry{at(time.Minute)}, clock: fixed{}, want: 0, known: false},
-		"another API server is a second behind": {fields: []metav1.ManagedFieldsEntry{at(-time.Second)}, clock: fixed{now: now, ok: true}, want: 0, known: true},
+		"the newest writer counts": {
+			fields: []metav1.ManagedFieldsEntry{at(time.Hour), at(41 * time.Second), {}, at(time.Minute)},
+			clock:  fixed{now: now, ok: true},
+			want:   41 * time.Second,
+			known:  true,
+		},
+		"no time was kept": {
+			fields: []metav1.ManagedFieldsEntry{{}},
+			clock:  fixed{now: now, ok: true},
+			want:   0,
+			known:  false,
+		},
+		"the API server has told no time": {
+			fields: []metav1.ManagedFieldsEntry{at(time.Minute)},
+			clock:  fixed{},
+			want:   0,
+			known:  false,
+		},
+		"another API server is a second behind": {
+			fields: []metav1.ManagedFieldsEntry{at(-time.Second)},
+			clock:  fixed{now: now, ok: true},
+			want:   0,
+			known:  true,
+		},
 	} {
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: c.fields}}
 		l.Spec.RenewTime = &metav1.MicroTime{Time: now.Add(12 * time.Hour)} // by a clock that is wrong
@@ -47,9 +67,18 @@ func TestLock_IsSilentOnceAnotherControllerWouldHaveTakenOver(t *testing.T) {
 		lock LeaderLease
 		want bool
 	}{
-		"renewed":              {lock: LeaderLease{Age: time.Second, Known: true, Limit: 12 * time.Second}, want: false},
-		"may be taken over":    {lock: LeaderLease{Age: 12 * time.Second, Known: true, Limit: 12 * time.Second}, want: false},
-		"nobody has":           {lock: LeaderLease{Age: 13 * time.Second, Known: true, Limit: 12 * time.Second}, want: true},
+		"renewed": {
+			lock: LeaderLease{Age: time.Second, Known: true, Limit: 12 * time.Second},
+			want: false,
+		},
+		"may be taken over": {
+			lock: LeaderLease{Age: 12 * time.Second, Known: true, Limit: 12 * time.Second},
+			want: false,
+		},
+		"nobody has": {
+			lock: LeaderLease{Age: 13 * time.Second, Known: true, Limit: 12 * time.Second},
+			want: true,
+		},
 		"it could not be read": {lock: LeaderLease{Age: time.Hour}, want: false},
 	} {
 		if got := c.lock.Silent(); got != c.want {

@@ -38,8 +38,8 @@ type Asker interface {
 	Report(ctx context.Context, namespace, pod string) (managerapi.Report, error)
 }
 
-// AskManagers asks the instance managers of these pods in parallel, each within ManagerTimeout. It returns one answer for
-// each pod.
+// AskManagers asks the instance managers of these pods in parallel, each within ManagerTimeout. It
+// returns one answer for each pod.
 func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) map[string]Answer {
 	answers := make([]Answer, len(pods))
 	var wg sync.WaitGroup
@@ -106,7 +106,12 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 
 // LookUpAccount returns why the server of a pod does not find its own account in Active Directory, or nil.
 func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) error {
-	_, err := a.get(ctx, page{namespace: namespace, pod: pod, path: managerapi.PathDirectory, timeout: 10 * time.Second})
+	_, err := a.get(ctx, page{
+		namespace: namespace,
+		pod:       pod,
+		path:      managerapi.PathDirectory,
+		timeout:   10 * time.Second,
+	})
 	return err
 }
 
@@ -152,7 +157,9 @@ var errUnreachable = errors.New("the API server cannot reach its instance manage
 
 func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 	path, query, _ := strings.Cut(p.path, "?")
-	u := a.client.Get().Namespace(p.namespace).Resource("pods").Name("http:" + p.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
+	u := a.client.Get().Namespace(p.namespace).
+		Resource("pods").
+		Name("http:" + p.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
 		SubResource("proxy").Suffix(path).URL()
 	u.RawQuery = query
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)

@@ -33,24 +33,49 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 		want    string // part of the error; empty for a report
 		is      error
 	}{
-		{name: "the proxy answers", prepare: func(t *testing.T, a *clitest.API) {
-			a.Page("demo-0", 8080, "/status", page(t, "demo-0"))
-		}, want: "", is: nil},
-		{name: "without pods/proxy the port-forward does", prepare: func(t *testing.T, a *clitest.API) {
-			a.Forbid("get", "pods/proxy")
-			forward(t, a)
-		}, want: "", is: nil},
+		{
+			name: "the proxy answers",
+			prepare: func(t *testing.T, a *clitest.API) {
+				a.Page("demo-0", 8080, "/status", page(t, "demo-0"))
+			},
+			want: "",
+			is:   nil,
+		},
+		{
+			name: "without pods/proxy the port-forward does",
+			prepare: func(t *testing.T, a *clitest.API) {
+				a.Forbid("get", "pods/proxy")
+				forward(t, a)
+			},
+			want: "",
+			is:   nil,
+		},
 		{name: "where the proxy cannot reach the pod the port-forward does", prepare: forward, want: "", is: nil},
-		{name: "without either permission both are named", prepare: func(_ *testing.T, a *clitest.API) {
-			a.Forbid("get", "pods/proxy")
-			a.Forbid("create", "pods/portforward")
-		}, want: "get pods/proxy", is: cluster.ErrManagersForbidden},
-		{name: "an older manager is told from one that is gone", prepare: func(_ *testing.T, a *clitest.API) {
-			a.Page("demo-0", 8080, "/metrics", "")
-		}, want: "older than this plugin", is: cluster.ErrOldManager},
-		{name: "another pod's answer is refused", prepare: func(t *testing.T, a *clitest.API) {
-			a.Page("demo-0", 8080, "/status", page(t, "demo-1"))
-		}, want: `the instance manager of "demo-1"`, is: nil},
+		{
+			name: "without either permission both are named",
+			prepare: func(_ *testing.T, a *clitest.API) {
+				a.Forbid("get", "pods/proxy")
+				a.Forbid("create", "pods/portforward")
+			},
+			want: "get pods/proxy",
+			is:   cluster.ErrManagersForbidden,
+		},
+		{
+			name: "an older manager is told from one that is gone",
+			prepare: func(_ *testing.T, a *clitest.API) {
+				a.Page("demo-0", 8080, "/metrics", "")
+			},
+			want: "older than this plugin",
+			is:   cluster.ErrOldManager,
+		},
+		{
+			name: "another pod's answer is refused",
+			prepare: func(t *testing.T, a *clitest.API) {
+				a.Page("demo-0", 8080, "/status", page(t, "demo-1"))
+			},
+			want: `the instance manager of "demo-1"`,
+			is:   nil,
+		},
 		{name: "no way leads there", prepare: func(*testing.T, *clitest.API) {}, want: "no route to host", is: nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -98,7 +123,9 @@ func TestReport_APodWithoutAnAddressIsToldInPlainWords(t *testing.T) {
 // forward serves the manager's page behind a port-forward.
 func forward(t *testing.T, a *clitest.API) {
 	t.Helper()
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(page(t, "demo-0"))) }))
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write([]byte(page(t, "demo-0")))
+	}))
 	t.Cleanup(s.Close)
 	a.Forward("demo-0", s.Listener.Addr().String())
 }

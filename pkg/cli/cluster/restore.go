@@ -21,13 +21,31 @@ const askAgainAfter = 300 * time.Millisecond
 var errBusy = errors.New("its instance manager is busy with other requests")
 
 // RestorePlan asks the instance manager of a pod what a restore would do.
-func (a *Managers) RestorePlan(ctx context.Context, namespace, pod string, q managerapi.PlanQuery) (backup.RestorePlan, error) {
-	return a.plan(ctx, page{namespace: namespace, pod: pod, path: managerapi.PathRestorePlan + "?" + q.Values().Encode(), timeout: timelineTimeout})
+func (a *Managers) RestorePlan(
+	ctx context.Context,
+	namespace, pod string,
+	q managerapi.PlanQuery,
+) (backup.RestorePlan, error) {
+	return a.plan(ctx, page{
+		namespace: namespace,
+		pod:       pod,
+		path:      managerapi.PathRestorePlan + "?" + q.Values().Encode(),
+		timeout:   timelineTimeout,
+	})
 }
 
 // ImportPlan asks the instance manager of a pod what the import of an upload would do.
-func (a *Managers) ImportPlan(ctx context.Context, namespace, pod string, q upload.PlanQuery) (backup.RestorePlan, error) {
-	return a.plan(ctx, page{namespace: namespace, pod: pod, path: upload.PathPlan + "?" + q.Values().Encode(), timeout: upload.PlanTimeout})
+func (a *Managers) ImportPlan(
+	ctx context.Context,
+	namespace, pod string,
+	q upload.PlanQuery,
+) (backup.RestorePlan, error) {
+	return a.plan(ctx, page{
+		namespace: namespace,
+		pod:       pod,
+		path:      upload.PathPlan + "?" + q.Values().Encode(),
+		timeout:   upload.PlanTimeout,
+	})
 }
 
 func (a *Managers) plan(ctx context.Context, p page) (backup.RestorePlan, error) {

@@ -16,7 +16,12 @@ import (
 
 func TestRestorePlan_SendsItsQueryAndWaitsForItsTurn(t *testing.T) {
 	t.Parallel()
-	want := managerapi.PlanQuery{Database: "a&b=c/?%🙂", Name: "x y#", Archive: "demo-k3v9x2", At: time.Date(2026, 12, 17, 14, 0, 0, 250e6, time.UTC)}
+	want := managerapi.PlanQuery{
+		Database: "a&b=c/?%🙂",
+		Name:     "x y#",
+		Archive:  "demo-k3v9x2",
+		At:       time.Date(2026, 12, 17, 14, 0, 0, 250e6, time.UTC),
+	}
 	var asked atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if got, err := managerapi.ParsePlanQuery(r.URL.Query()); got != want || err != nil {

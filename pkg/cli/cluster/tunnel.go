@@ -24,14 +24,18 @@ type Tunnel struct {
 	close sync.Once
 }
 
-// OpenTunnel starts forwarding to a port of a pod through the API server, and returns when the tunnel is ready. The caller
-// must close it. ctx limits only the opening.
+// OpenTunnel starts forwarding to a port of a pod through the API server, and returns when the tunnel is ready. The
+// caller must close it. ctx limits only the opening.
 func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string, port int32) (*Tunnel, error) {
 	cs, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
-	target := cs.CoreV1().RESTClient().Post().Resource("pods").Namespace(namespace).Name(pod).SubResource("portforward").URL()
+	target := cs.CoreV1().RESTClient().Post().Resource("pods").
+		Namespace(namespace).
+		Name(pod).
+		SubResource("portforward").
+		URL()
 	dialer, err := newDialer(config, target)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
@@ -39,7 +43,9 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	t := &Tunnel{stop: make(chan struct{})}
 	ready := make(chan struct{})
 	var problems strings.Builder
-	fw, err := portforward.NewOnAddressesForStreaming(dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("0:%d", port)}, t.stop, ready, io.Discard, &problems)
+	fw, err := portforward.NewOnAddressesForStreaming(
+		dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("0:%d", port)}, t.stop, ready, io.Discard, &problems,
+	)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}

@@ -11,16 +11,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Program formats the commands that hints suggest. Pasted into a shell, they address the same cluster and namespace as the
-// current run.
+// Program formats the commands that hints suggest. Pasted into a shell, they address the same cluster and
+// namespace as the current run.
 type Program struct {
 	// Name is how the user invoked the plugin: "kubectl mssql", or the name of the executable.
 	Name string
 	// Namespace is the value of -n, or empty.
 	Namespace string
-	// Default is the context's namespace if -n is not set. Commands name it, because they may be pasted into another shell.
+	// Default is the context's namespace if -n is not set. Commands name it, because they may be pasted
+	// into another shell.
 	Default string
-	// Cluster holds the other connection flags that were set, quoted for a shell: " --context prod". It never contains secrets.
+	// Cluster holds the other connection flags that were set, quoted for a shell: " --context prod". It
+	// never contains secrets.
 	Cluster string
 }
 
@@ -35,8 +37,8 @@ func (p Program) Command(verb string, args ...string) string {
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
 }
 
-// Place returns the flags that every command ends with, or "", so that line wrapping can keep such a command whole. It has
-// -n only if no other flag is set, because commands about the operator leave -n out.
+// Place returns the flags that every command ends with, or "", so that line wrapping can keep such a command whole. It
+// has -n only if no other flag is set, because commands about the operator leave -n out.
 func (p Program) Place() string {
 	if namespace := cmp.Or(p.Namespace, p.Default); p.Cluster == "" && namespace != "" {
 		return QuoteAll([]string{"-n", namespace})
@@ -50,13 +52,14 @@ func (p Program) In(namespace string) Program {
 	return p
 }
 
-// Elsewhere is Command without the -n of the current run, for a verb whose -n means something else. For install, upgrade
-// and uninstall, -n is the operator's namespace; for all other verbs it is that of the groups and instances.
+// Elsewhere is Command without the -n of the current run, for a verb whose -n means something else. For install,
+// upgrade and uninstall, -n is the operator's namespace; for all other verbs it is that of the groups and instances.
 func (p Program) Elsewhere(verb string, args ...string) string {
 	return p.In("").Command(verb, args...)
 }
 
-// Install says how to install the operator into the program's namespace. A bare install would not do: no image is published.
+// Install says how to install the operator into the program's namespace. A bare install would not do: no
+// image is published.
 func (p Program) Install() string {
 	deploy := "make deploy REGISTRY=YOUR-REGISTRY"
 	flags := p.Cluster

@@ -12,22 +12,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// Backups completes --database and --archive of a verb whose first argument names a server, from that server's backups. A
-// database that was dropped is offered too.
+// Backups completes --database and --archive of a verb whose first argument names a server, from that server's backups.
+// A database that was dropped is offered too.
 func Backups(cmd *cobra.Command, f factory.Factory) {
 	register := func(flag string, source func(context.Context, *change.Call) ([]cobra.Completion, error)) {
-		_ = cmd.RegisterFlagCompletionFunc(flag, func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-				if len(args) == 0 {
-					return nil, errors.New("type the name first")
-				}
-				c := &change.Call{Factory: f, Name: args[0]}
-				if err := c.LoadAny(ctx); err != nil {
-					return nil, err
-				}
-				return source(ctx, c)
+		_ = cmd.RegisterFlagCompletionFunc(flag,
+			func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					if len(args) == 0 {
+						return nil, errors.New("type the name first")
+					}
+					c := &change.Call{Factory: f, Name: args[0]}
+					if err := c.LoadAny(ctx); err != nil {
+						return nil, err
+					}
+					return source(ctx, c)
+				})
 			})
-		})
 	}
 	register("database", func(ctx context.Context, c *change.Call) (names []cobra.Completion, err error) {
 		t, err := backups.Timeline(ctx, c, "")

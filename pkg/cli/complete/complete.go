@@ -38,12 +38,18 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return names(ctx, f, kinds) })
+		return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+			return names(ctx, f, kinds)
+		})
 	}
 }
 
 // answer runs a source with the deadline and filters by what was typed.
-func answer(cmd *cobra.Command, prefix string, source func(context.Context) ([]cobra.Completion, error)) ([]cobra.Completion, cobra.ShellCompDirective) {
+func answer(
+	cmd *cobra.Command,
+	prefix string,
+	source func(context.Context) ([]cobra.Completion, error),
+) ([]cobra.Completion, cobra.ShellCompDirective) {
 	parent := cmd.Context()
 	if parent == nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -106,7 +112,8 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 		}
 		for i := range instances.Items {
 			x := &instances.Items[i]
-			out = append(out, cobra.CompletionWithDesc(x.Name, strings.TrimSuffix("instance, "+strings.ToLower(string(x.Status.Phase)), ", ")))
+			out = append(out, cobra.CompletionWithDesc(x.Name,
+				strings.TrimSuffix("instance, "+strings.ToLower(string(x.Status.Phase)), ", ")))
 		}
 	}
 	slices.Sort(out)
@@ -154,19 +161,31 @@ func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.Confi
 func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
 	words := arguments(cmd.Use)
 	if cmd.ValidArgsFunction == nil && len(cmd.ValidArgs) == 0 && len(words) > 0 && !creates(cmd) {
-		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		cmd.ValidArgsFunction = func(
+			cmd *cobra.Command,
+			args []string,
+			prefix string,
+		) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if len(args) >= len(words) {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
 			switch words[len(args)] {
 			case "NAME":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return names(ctx, f, kindsOf(cmd)) })
+				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return names(ctx, f, kindsOf(cmd))
+				})
 			case "ID":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return orders(ctx, f) })
+				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return orders(ctx, f)
+				})
 			case "DATABASE":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return outside(ctx, f, nameOf(words, args)) })
+				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return outside(ctx, f, nameOf(words, args))
+				})
 			case "LOGIN":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return loginsOf(ctx, f, nameOf(words, args)) })
+				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return loginsOf(ctx, f, nameOf(words, args))
+				})
 			case "REPLICA":
 				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
 					return replicas(ctx, f, nameOf(words, args), legal(cmd))
@@ -180,7 +199,9 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 	}
 	byName := func(source func(ctx context.Context, name string) ([]cobra.Completion, error)) cobra.CompletionFunc {
 		return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return source(ctx, nameOf(words, args)) })
+			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return source(ctx, nameOf(words, args))
+			})
 		}
 	}
 	register := func(flag string, fn cobra.CompletionFunc) {
@@ -193,21 +214,33 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 			return replicas(ctx, f, name, legal(cmd))
 		}))
 	}
-	register("database", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) { return databases(ctx, f, name) }))
-	register("login", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) { return loginsOf(ctx, f, name) }))
-	register("namespace", func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) { return namespaces(ctx, f, flags) })
-	})
-	for flag, pick := range map[string]func(kubeconfig) []string{"context": kubeconfig.contexts, "cluster": kubeconfig.clusters, "user": kubeconfig.users} {
-		register(flag, func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return answer(cmd, prefix, func(context.Context) ([]cobra.Completion, error) {
-				k, err := readKubeconfig(flags)
-				if err != nil {
-					return nil, err
-				}
-				return pick(k), nil
+	register("database", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
+		return databases(ctx, f, name)
+	}))
+	register("login", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
+		return loginsOf(ctx, f, name)
+	}))
+	register("namespace",
+		func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return namespaces(ctx, f, flags)
 			})
 		})
+	for flag, pick := range map[string]func(kubeconfig) []string{
+		"context": kubeconfig.contexts,
+		"cluster": kubeconfig.clusters,
+		"user":    kubeconfig.users,
+	} {
+		register(flag,
+			func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+				return answer(cmd, prefix, func(context.Context) ([]cobra.Completion, error) {
+					k, err := readKubeconfig(flags)
+					if err != nil {
+						return nil, err
+					}
+					return pick(k), nil
+				})
+			})
 	}
 	for flag, words := range map[string][]cobra.Completion{
 		"color":   {"auto", "always", "never"},
@@ -231,7 +264,9 @@ func arguments(use string) []string {
 	for i, w := range out {
 		out[i] = strings.Trim(w, "[].…")
 	}
-	if i := slices.IndexFunc(out, func(w string) bool { return strings.HasPrefix(w, "-") || strings.EqualFold(w, "flags") }); i >= 0 {
+	if i := slices.IndexFunc(out, func(w string) bool {
+		return strings.HasPrefix(w, "-") || strings.EqualFold(w, "flags")
+	}); i >= 0 {
 		out = out[:i]
 	}
 	return out
@@ -263,7 +298,11 @@ func nameOf(words, args []string) string {
 	return ""
 }
 
-func namespaces(ctx context.Context, f factory.Factory, flags *genericclioptions.ConfigFlags) ([]cobra.Completion, error) {
+func namespaces(
+	ctx context.Context,
+	f factory.Factory,
+	flags *genericclioptions.ConfigFlags,
+) ([]cobra.Completion, error) {
 	c, err := f.Client()
 	if err != nil {
 		return nil, err

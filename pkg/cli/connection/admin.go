@@ -46,7 +46,9 @@ func AsAdmin(ctx context.Context, c *change.Call) (*Admin, error) {
 
 // Exec runs a guarded batch on a replica.
 func (a *Admin) Exec(ctx context.Context, replica, batch string) error {
-	return a.with(ctx, replica, func(ctx context.Context, c mssql.Conn) error { return mssql.ExecGuarded(ctx, c, batch) })
+	return a.with(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, c, batch)
+	})
 }
 
 // Database returns the row of [tsql.DatabaseFacts] on a replica, or nil.
@@ -72,7 +74,10 @@ func (a *Admin) with(ctx context.Context, replica string, do func(context.Contex
 	}
 	defer tunnel.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql " + a.call.Verb, LoginTimeout: loginTimeout}
-	c, err := d.Dial(ctx, tunnel.Addr(), mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return a.password, nil }})
+	c, err := d.Dial(ctx, tunnel.Addr(), mssql.Login{
+		User:     "sa",
+		Password: func(context.Context) (string, error) { return a.password, nil },
+	})
 	if err != nil {
 		return fmt.Errorf("cannot log in to %s as sa: %w", replica, err)
 	}

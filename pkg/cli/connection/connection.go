@@ -39,7 +39,12 @@ type Connection struct {
 
 // Read takes the connection from the Secret of a login.
 func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readOnly bool) (*Connection, error) {
-	out := &Connection{Server: c.Name, Namespace: c.Namespace, Secret: l.ConnectionSecretName(), program: c.Factory.Program()}
+	out := &Connection{
+		Server:    c.Name,
+		Namespace: c.Namespace,
+		Secret:    l.ConnectionSecretName(),
+		program:   c.Factory.Program(),
+	}
 	var s corev1.Secret
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: out.Secret}, &s)
 	if apierrors.IsNotFound(err) {
@@ -47,7 +52,8 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 		if r := change.ReadyOf(l); r != nil && r.Status != "True" {
 			why = r.Message
 		}
-		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name), "login %s has no connection Secret %s: %s", l.LoginName(), out.Secret, why)
+		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
+			"login %s has no connection Secret %s: %s", l.LoginName(), out.Secret, why)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the connection Secret %s: %w", out.Secret, err)
@@ -58,12 +64,18 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 	}
 	port, err := strconv.ParseUint(string(s.Data[prefix+"port"]), 10, 16)
 	if err != nil || len(s.Data[prefix+"host"]) == 0 {
-		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name), "the connection Secret %s has no %shost and %sport", out.Secret, prefix, prefix)
+		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
+			"the connection Secret %s has no %shost and %sport", out.Secret, prefix, prefix)
 	}
 	out.Target = connstr.Target{
-		Host: string(s.Data[prefix+"host"]), Port: int32(port), Database: string(s.Data["database"]),
-		Login: string(s.Data["username"]), Password: string(s.Data["password"]),
-		Integrated: l.IsWindows(), ReadOnly: readOnly, Dir: Bindings + out.Secret,
+		Host:       string(s.Data[prefix+"host"]),
+		Port:       int32(port),
+		Database:   string(s.Data["database"]),
+		Login:      string(s.Data["username"]),
+		Password:   string(s.Data["password"]),
+		Integrated: l.IsWindows(),
+		ReadOnly:   readOnly,
+		Dir:        Bindings + out.Secret,
 	}
 	out.ca = s.Data[connstr.FileCA]
 	out.host = out.Host
@@ -94,7 +106,8 @@ const loginTimeout = 20 * time.Second
 func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, port int32) error {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.ca) {
-		return exit.Errorf(exit.Refused, "", "the connection Secret %s has no certificate in %s", c.Secret, connstr.FileCA)
+		return exit.Errorf(exit.Refused, "", "the connection Secret %s has no certificate in %s",
+			c.Secret, connstr.FileCA)
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -105,11 +118,15 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 	defer t.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql connection-string"}
 	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
-		User: c.Login, Database: c.Database, ReadOnlyIntent: c.ReadOnly, Password: func(context.Context) (string, error) { return c.Password, nil },
-		TLS: &tls.Config{RootCAs: roots, ServerName: c.host, MinVersion: tls.VersionTLS12},
+		User:           c.Login,
+		Database:       c.Database,
+		ReadOnlyIntent: c.ReadOnly,
+		Password:       func(context.Context) (string, error) { return c.Password, nil },
+		TLS:            &tls.Config{RootCAs: roots, ServerName: c.host, MinVersion: tls.VersionTLS12},
 	})
 	if err != nil {
-		return exit.With(exit.Unexpected, c.program.Kubectl("describe sqllogin -n %s", c.Namespace)+" shows what the operator knows about its logins",
+		return exit.With(exit.Unexpected,
+			c.program.Kubectl("describe sqllogin -n %s", c.Namespace)+" shows what the operator knows about its logins",
 			fmt.Errorf("cannot log in to %s with the connection Secret %s: %w", pod, c.Secret, err))
 	}
 	return conn.Close()

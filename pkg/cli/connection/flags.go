@@ -20,7 +20,8 @@ type Flags struct {
 // AddTo registers them.
 func (f *Flags) AddTo(cmd *cobra.Command) {
 	fl := cmd.Flags()
-	fl.StringVar(&f.Driver, "for", string(connstr.DotNet), "Client that reads the string: dotnet, jdbc, odbc, go, python (SQLAlchemy) or sqlcmd")
+	fl.StringVar(&f.Driver, "for", string(connstr.DotNet),
+		"Client that reads the string: dotnet, jdbc, odbc, go, python (SQLAlchemy) or sqlcmd")
 	fl.StringVar(&f.Login, "login", "", "Login of the application; needed only where there are several")
 	fl.BoolVar(&f.ReadOnly, "read-only", false, "Connect to the readable secondaries")
 	words := make([]cobra.Completion, 0, len(connstr.Drivers()))

@@ -21,11 +21,16 @@ func (c *Connection) Needs(d connstr.Driver) []string {
 	}
 	switch outside := c.CertificateName != ""; {
 	case outside && d == connstr.JDBC:
-		add(`%s: %s | base64 -d > %[1]s`, file, c.program.Kubectl(`get configmap %s -n %s -o jsonpath='{.binaryData.truststore\.p12}'`, v1alpha1.CASecretName(c.Server), c.Namespace))
+		add(`%s: %s | base64 -d > %[1]s`,
+			file,
+			c.program.Kubectl(`get configmap %s -n %s -o jsonpath='{.binaryData.truststore\.p12}'`,
+				v1alpha1.CASecretName(c.Server), c.Namespace))
 	case outside:
-		add(`%s: %s | base64 -d > %[1]s`, file, c.program.Kubectl(`get secret %s -n %s -o jsonpath='{.data.ca\.crt}'`, c.Secret, c.Namespace))
+		add(`%s: %s | base64 -d > %[1]s`,
+			file, c.program.Kubectl(`get secret %s -n %s -o jsonpath='{.data.ca\.crt}'`, c.Secret, c.Namespace))
 	case d == connstr.JDBC:
-		add("Secret %s and %s of ConfigMap %s, mounted together at %s", c.Secret, file, v1alpha1.CASecretName(c.Server), c.Dir)
+		add("Secret %s and %s of ConfigMap %s, mounted together at %s",
+			c.Secret, file, v1alpha1.CASecretName(c.Server), c.Dir)
 	default:
 		add("Secret %s, mounted at %s", c.Secret, c.Dir)
 	}

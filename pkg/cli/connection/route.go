@@ -31,10 +31,16 @@ type Route struct {
 
 // RouteOf is the way to the server that takes writes, or to those that applications read from.
 func RouteOf(c *change.Call, readOnly bool) (Route, error) {
-	r := Route{Client: c.Client, Namespace: c.Namespace, forward: c.Command("port-forward", c.Name), program: c.Factory.Program()}
+	r := Route{
+		Client:    c.Client,
+		Namespace: c.Namespace,
+		forward:   c.Command("port-forward", c.Name),
+		program:   c.Factory.Program(),
+	}
 	switch {
 	case c.Instance != nil && readOnly:
-		return r, exit.Errorf(exit.Usage, "leave out --read-only", "%s is a standalone instance: it has no replicas to read from", c.Name)
+		return r, exit.Errorf(exit.Usage, "leave out --read-only",
+			"%s is a standalone instance: it has no replicas to read from", c.Name)
 	case c.Instance != nil:
 		r.Service = c.Instance.ServiceName()
 		r.Port = c.Instance.Spec.Port
@@ -56,7 +62,9 @@ func (r Route) service(ctx context.Context) (*corev1.Service, error) {
 	s := &corev1.Service{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Service}, s)
 	if apierrors.IsNotFound(err) {
-		return nil, exit.Errorf(exit.NotFound, "", "there is no Service %s in namespace %s: the operator has not created it, or it is turned off", r.Service, r.Namespace)
+		return nil, exit.Errorf(exit.NotFound, "",
+			"there is no Service %s in namespace %s: the operator has not created it, or it is turned off",
+			r.Service, r.Namespace)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the Service %s: %w", r.Service, err)
@@ -71,12 +79,16 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	var pods corev1.PodList
-	if err := r.Client.List(ctx, &pods, client.InNamespace(r.Namespace), client.MatchingLabels(s.Spec.Selector)); err != nil {
+	if err := r.Client.List(
+		ctx, &pods, client.InNamespace(r.Namespace), client.MatchingLabels(s.Spec.Selector),
+	); err != nil {
 		return nil, fmt.Errorf("list the pods behind the Service %s: %w", r.Service, err)
 	}
 	var out []string
 	for i := range pods.Items {
-		if p := &pods.Items[i]; p.DeletionTimestamp.IsZero() && p.Status.Phase == corev1.PodRunning && (s.Spec.PublishNotReadyAddresses || ready(p)) {
+		if p := &pods.Items[i]; p.DeletionTimestamp.IsZero() &&
+			p.Status.Phase == corev1.PodRunning &&
+			(s.Spec.PublishNotReadyAddresses || ready(p)) {
 			out = append(out, p.Name)
 		}
 	}
@@ -103,8 +115,12 @@ func (r Route) External(ctx context.Context) (host string, port int32, err error
 		}
 	}
 	if s.Spec.Type == corev1.ServiceTypeLoadBalancer {
-		return "", 0, exit.Errorf(exit.Refused, "see "+r.program.Kubectl("describe service %s -n %s", r.Service, r.Namespace), "Service %s has no external address yet", r.Service)
+		return "", 0, exit.Errorf(exit.Refused,
+			"see "+r.program.Kubectl("describe service %s -n %s", r.Service, r.Namespace),
+			"Service %s has no external address yet",
+			r.Service)
 	}
 	return "", 0, exit.Errorf(exit.Refused, "set its serviceType to LoadBalancer, or open a local port: "+r.forward,
-		"Service %s has no external address: its type is %s", r.Service, cmp.Or(s.Spec.Type, corev1.ServiceTypeClusterIP))
+		"Service %s has no external address: its type is %s",
+		r.Service, cmp.Or(s.Spec.Type, corev1.ServiceTypeClusterIP))
 }

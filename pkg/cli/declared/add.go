@@ -26,8 +26,8 @@ type Add[T interface {
 	Follow func(ctx context.Context, r *change.Result, o T, existed bool) error
 }
 
-// Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json it
-// prints only the manifest, for use in Git.
+// Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json
+// it prints only the manifest, for use in Git.
 func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
 	if o.DryRun == change.DryRunClient && o.Output.JSONOrYAML() {
 		if err := o.Validate(); err != nil {
@@ -50,7 +50,9 @@ func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
 		}
 		return o.Output.Write(o.Streams.Out, manifest, false)
 	}
-	return o.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, r *change.Result) error { return a.run(ctx, o, r) })
+	return o.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, r *change.Result) error {
+		return a.run(ctx, o, r)
+	})
 }
 
 func (a Add[T]) run(ctx context.Context, o *change.Call, r *change.Result) error {
@@ -66,7 +68,10 @@ func (a Add[T]) run(ctx context.Context, o *change.Call, r *change.Result) error
 	}
 	var none T
 	d, exists, changed := want.Declaration(), seen != none, !equality.Semantic.DeepEqual(seen, want)
-	p := &change.Plan{Title: fmt.Sprintf("Add %s %s to %s/%s", d.What, r.Target, o.Namespace, o.Name), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Add %s %s to %s/%s", d.What, r.Target, o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
 	switch {
 	case !exists:
 		p.Add("object", "%s is created, of the kind %s", want.GetName(), d.Kind)

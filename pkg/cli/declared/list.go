@@ -1,4 +1,5 @@
-// Package declared holds what verbs share about the databases and logins that objects declare for a group or an instance:
+// Package declared holds what verbs share about the databases and logins that objects declare for a group
+// or an instance:
 // the subcommands list and add, and the lookup of logins.
 package declared
 
@@ -18,7 +19,12 @@ import (
 
 // New returns a verb that only groups its subcommands.
 func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
-	cmd := &cobra.Command{Use: what, Short: short, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{
+		Use:   what,
+		Short: short,
+		Args:  cobra.NoArgs,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
 	cmd.AddCommand(subcommands...)
 	return cmd
 }
@@ -79,7 +85,11 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 	}
 	switch {
 	case !out.Text():
-		return out.Write(o.Streams.Out, document[T]{APIVersion: cmdline.APIVersion, Kind: l.Kind, Items: items}, false, names...)
+		return out.Write(o.Streams.Out, document[T]{
+			APIVersion: cmdline.APIVersion,
+			Kind:       l.Kind,
+			Items:      items,
+		}, false, names...)
 	case len(rows) == 0:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
 		return nil

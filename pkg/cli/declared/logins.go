@@ -14,20 +14,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Logins lists the logins that are declared for a server, sorted by name. It returns none if the operator is too old to have
-// the kind.
+// Logins lists the logins that are declared for a server, sorted by name. It returns none if the operator
+// is too old to have the kind.
 func Logins(ctx context.Context, c client.Client, namespace, server string) ([]v1alpha1.SQLServerLogin, error) {
 	var all v1alpha1.SQLServerLoginList
 	if err := change.ListObjects(ctx, c, namespace, "logins", &all); err != nil {
 		return nil, err
 	}
-	mine := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool { return l.Spec.ServerRef.Name != server })
-	slices.SortFunc(mine, func(a, b v1alpha1.SQLServerLogin) int { return strings.Compare(a.LoginName(), b.LoginName()) })
+	mine := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool {
+		return l.Spec.ServerRef.Name != server
+	})
+	slices.SortFunc(mine, func(a, b v1alpha1.SQLServerLogin) int {
+		return strings.Compare(a.LoginName(), b.LoginName())
+	})
 	return mine, nil
 }
 
-// LoginNamed finds a login by its name in SQL Server, or returns nil. Like the operator, it ignores case, but it prefers an
-// exact match.
+// LoginNamed finds a login by its name in SQL Server, or returns nil. Like the operator, it ignores case, but it
+// prefers an exact match.
 func LoginNamed(all []v1alpha1.SQLServerLogin, name string) *v1alpha1.SQLServerLogin {
 	if l := firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
 		return l
@@ -42,8 +46,8 @@ func firstLogin(all []v1alpha1.SQLServerLogin, is func(v1alpha1.SQLServerLogin) 
 	return nil
 }
 
-// FindLogin finds a login of the call's server by its name in SQL Server or, failing that, by the name of its object. An
-// empty name selects the only login. If no login is selected, it returns an error with a hint.
+// FindLogin finds a login of the call's server by its name in SQL Server or, failing that, by the name of its object.
+// An empty name selects the only login. If no login is selected, it returns an error with a hint.
 func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLServerLogin, error) {
 	all, err := Logins(ctx, c.Client, c.Namespace, c.Name)
 	if err != nil {
@@ -56,26 +60,32 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLS
 	if name == "" && len(all) == 1 {
 		return &all[0], nil
 	}
-	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return l.Name == name })); name != "" && l != nil {
+	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l v1alpha1.SQLServerLogin) bool {
+		return l.Name == name
+	})); name != "" && l != nil {
 		return l, nil
 	}
 	const access = " --database DATABASE --role ROLE"
 	switch {
 	case name != "" && len(all) > 0:
-		return nil, exit.Errorf(exit.NotFound, "logins: "+strings.Join(names, ", "), "%s has no declared login %s", c.Name, name)
+		return nil, exit.Errorf(exit.NotFound, "logins: "+strings.Join(names, ", "), "%s has no declared login %s",
+			c.Name, name)
 	case name != "":
-		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, name)+access, "%s has no declared login %s", c.Name, name)
+		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, name)+access,
+			"%s has no declared login %s", c.Name, name)
 	case len(all) == 0:
-		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, "LOGIN")+access, "%s has no declared login for applications", c.Name)
+		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, "LOGIN")+access,
+			"%s has no declared login for applications", c.Name)
 	}
-	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "), "%s has %d logins: choose one with --login", c.Name, len(all))
+	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "),
+		"%s has %d logins: choose one with --login", c.Name, len(all))
 }
 
 // underWay lists the reasons for which a login is not ready yet but needs no action from the user.
 var underWay = []string{"LoginInProgress", "WaitingForDatabase"}
 
-// LoginStuck returns why a login cannot become ready without the user's action. It returns "" if the login is ready or in
-// progress.
+// LoginStuck returns why a login cannot become ready without the user's action. It returns "" if the
+// login is ready or in progress.
 func LoginStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(underWay, ready.Reason) {
 		return ""

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// NewName returns the object name and the spec.name for a name that is not declared yet, as [change.ObjectName] does. If
-// another object in the namespace has that name, it appends a checksum of the server and the name. all must be an empty list
-// of the kind.
+// NewName returns the object name and the spec.name for a name that is not declared yet, as [change.ObjectName] does.
+// If another object in the namespace has that name, it appends a checksum of the server and the name. all must be an
+// empty list of the kind.
 func NewName(ctx context.Context, c *change.Call, all client.ObjectList, name string) (object, own string, err error) {
 	if err := change.ListObjects(ctx, c.Client, c.Namespace, "objects", all); err != nil {
 		return "", "", err

@@ -2,8 +2,8 @@ package factory
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 
-// Pinned returns the name of the context in use, or "", and a Program whose commands name it even if no flag does. It is for
-// commands that are copied hours later, when the current context may be another one.
+// Pinned returns the name of the context in use, or "", and a Program whose commands name it even if no flag does. It
+// is for commands that are copied hours later, when the current context may be another one.
 func (k *Kube) Pinned() (context string, p cmdline.Program) {
 	p = k.Program()
 	if c := k.flags.Context; c != nil && *c != "" {

@@ -135,10 +135,13 @@ func (k *Kube) Client() (client.Client, error) {
 	if err != nil {
 		return nil, noCluster(err)
 	}
-	k.client = startingClient{Client: cl, starting: func() bool {
-		h, err := rest.HTTPClientFor(c)
-		return err == nil && starting(c, h)
-	}}
+	k.client = startingClient{
+		Client: cl,
+		starting: func() bool {
+			h, err := rest.HTTPClientFor(c)
+			return err == nil && starting(c, h)
+		},
+	}
 	return k.client, nil
 }
 
@@ -157,13 +160,19 @@ func restMapper(c *rest.Config) (meta.RESTMapper, error) {
 	known := meta.NewDefaultRESTMapper(nil)
 	for scope, kinds := range map[meta.RESTScope][]schema.GroupVersionKind{
 		meta.RESTScopeNamespace: {
-			corev1.SchemeGroupVersion.WithKind("Pod"), corev1.SchemeGroupVersion.WithKind("Event"), corev1.SchemeGroupVersion.WithKind("Secret"),
+			corev1.SchemeGroupVersion.WithKind("Pod"),
+			corev1.SchemeGroupVersion.WithKind("Event"),
+			corev1.SchemeGroupVersion.WithKind("Secret"),
 			corev1.SchemeGroupVersion.WithKind("ConfigMap"), corev1.SchemeGroupVersion.WithKind("Service"),
-			corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"), coordinationv1.SchemeGroupVersion.WithKind("Lease"),
+			corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"),
+			coordinationv1.SchemeGroupVersion.WithKind("Lease"),
 			appsv1.SchemeGroupVersion.WithKind("Deployment"), corev1.SchemeGroupVersion.WithKind("ResourceQuota"),
 			corev1.SchemeGroupVersion.WithKind("LimitRange"),
 		},
-		meta.RESTScopeRoot: {corev1.SchemeGroupVersion.WithKind("Namespace"), corev1.SchemeGroupVersion.WithKind("Node")},
+		meta.RESTScopeRoot: {
+			corev1.SchemeGroupVersion.WithKind("Namespace"),
+			corev1.SchemeGroupVersion.WithKind("Node"),
+		},
 	} {
 		for _, k := range kinds {
 			known.Add(k, scope)
@@ -197,7 +206,9 @@ func (m presetMapper) RESTMapping(gk schema.GroupKind, versions ...string) (*met
 // Scheme knows Kubernetes' kinds, CRDs and ours.
 func Scheme() (*runtime.Scheme, error) {
 	s := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{
+		clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme,
+	} {
 		if err := add(s); err != nil {
 			return nil, fmt.Errorf("register kinds: %w", err)
 		}

@@ -14,9 +14,18 @@ func (k *Kube) Program() cmdline.Program {
 		flag  string
 		value *string
 	}{
-		{flag: "--context", value: f.Context}, {flag: "--kubeconfig", value: f.KubeConfig}, {flag: "--cluster", value: f.ClusterName}, {flag: "--user", value: f.AuthInfoName},
-		{flag: "--server", value: f.APIServer}, {flag: "--proxy-url", value: f.ProxyURL}, {flag: "--tls-server-name", value: f.TLSServerName}, {flag: "--certificate-authority", value: f.CAFile},
-		{flag: "--client-certificate", value: f.CertFile}, {flag: "--client-key", value: f.KeyFile}, {flag: "--as", value: f.Impersonate}, {flag: "--as-uid", value: f.ImpersonateUID},
+		{flag: "--context", value: f.Context},
+		{flag: "--kubeconfig", value: f.KubeConfig},
+		{flag: "--cluster", value: f.ClusterName},
+		{flag: "--user", value: f.AuthInfoName},
+		{flag: "--server", value: f.APIServer},
+		{flag: "--proxy-url", value: f.ProxyURL},
+		{flag: "--tls-server-name", value: f.TLSServerName},
+		{flag: "--certificate-authority", value: f.CAFile},
+		{flag: "--client-certificate", value: f.CertFile},
+		{flag: "--client-key", value: f.KeyFile},
+		{flag: "--as", value: f.Impersonate},
+		{flag: "--as-uid", value: f.ImpersonateUID},
 	} {
 		if x.value != nil && *x.value != "" {
 			cluster = append(cluster, x.flag, withoutPassword(*x.value))

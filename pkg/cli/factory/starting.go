@@ -29,7 +29,12 @@ type startingClient struct {
 }
 
 // Get implements client.Reader.
-func (c startingClient) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+func (c startingClient) Get(
+	ctx context.Context,
+	key client.ObjectKey,
+	obj client.Object,
+	opts ...client.GetOption,
+) error {
 	return c.judge(c.Client.Get(ctx, key, obj, opts...))
 }
 
@@ -59,8 +64,8 @@ func notServed(err error) bool {
 // readyLimit of asking whether the API server is ready; everybody may ask.
 const readyLimit = 3 * time.Second
 
-// starting asks the API server whether it is ready. Only its own negative answer counts: a missing permission, or a proxy
-// without that endpoint, proves nothing.
+// starting asks the API server whether it is ready. Only its own negative answer counts: a missing permission, or a
+// proxy without that endpoint, proves nothing.
 func starting(c *rest.Config, h *http.Client) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), readyLimit)
 	defer cancel()

@@ -48,7 +48,9 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err = m.RESTMapping(schema.GroupKind{Group: v1alpha1.Group, Kind: "SQLServerAvailabilityGroup"})
-			if err == nil || meta.IsNoMatchError(err) == c.starting || strings.Contains(err.Error(), "is starting") != c.starting {
+			if err == nil ||
+				meta.IsNoMatchError(err) == c.starting ||
+				strings.Contains(err.Error(), "is starting") != c.starting {
 				t.Errorf("got %v", err)
 			}
 		})
@@ -64,9 +66,19 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 		ready    int
 		starting bool
 	}{
-		{name: "a 404 that speaks of no resource, while it starts", json: false, ready: http.StatusInternalServerError, starting: true},
+		{
+			name:     "a 404 that speaks of no resource, while it starts",
+			json:     false,
+			ready:    http.StatusInternalServerError,
+			starting: true,
+		},
 		{name: "the same of one that is ready", json: false, ready: http.StatusOK, starting: false},
-		{name: "a resource that is not there, while it starts", json: true, ready: http.StatusInternalServerError, starting: false},
+		{
+			name:     "a resource that is not there, while it starts",
+			json:     true,
+			ready:    http.StatusInternalServerError,
+			starting: false,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -94,7 +106,9 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 			}
 			cl := startingClient{Client: plain, starting: func() bool { return starting(config, server.Client()) }}
 			err = cl.Get(t.Context(), client.ObjectKey{Namespace: "n", Name: "x"}, &corev1.Pod{})
-			if err == nil || strings.Contains(err.Error(), "is starting") != c.starting || apierrors.IsNotFound(err) == c.starting {
+			if err == nil ||
+				strings.Contains(err.Error(), "is starting") != c.starting ||
+				apierrors.IsNotFound(err) == c.starting {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -52,7 +52,8 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 		kustomization + "annotation:kustomize.toolkit.fluxcd.io/ssa=IfNotPresent":                      "only while",
 		kustomization + "annotation:kustomize.toolkit.fluxcd.io/ssa=Merge":                             "its next reconciliation",
 		release + "label:helm.toolkit.fluxcd.io/name=shop label:helm.toolkit.fluxcd.io/namespace=flux": "Flux (HelmRelease flux/shop) manages web: with driftDetection",
-		release: "Helm (release prod/shop) manages web: with Helm 4, the next upgrade fails", // k3s-io/helm-controller#343
+		// k3s-io/helm-controller#343
+		release: "Helm (release prod/shop) manages web: with Helm 4, the next upgrade fails",
 		strings.Replace(tracked, "=shop", "=team_shop", 1) + "web":                                    "Argo CD (Application team/shop) manages web",
 		"label:app.kubernetes.io/instance=team_shop manager:argocd-controller":                        "Argo CD (Application team/shop) manages web",
 		"label:helm.toolkit.fluxcd.io/name=shop label:helm.toolkit.fluxcd.io/driftDetection=disabled": "manages web: drift detection skips it",
@@ -71,7 +72,11 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 // Helm refuses an upgrade that adds an object which exists. Flux and Argo CD adopt it.
 func TestOfCreation_SaysHowHelmAdoptsTheObject(t *testing.T) {
 	t.Parallel()
-	for marks, needsFlag := range map[string]bool{release: true, release + "label:helm.toolkit.fluxcd.io/name=shop": false, tracked + "web": false} {
+	for marks, needsFlag := range map[string]bool{
+		release: true,
+		release + "label:helm.toolkit.fluxcd.io/name=shop": false,
+		tracked + "web": false,
+	} {
 		n, err := gitops.OfCreation("SQLServerLogin", marked(""), marked(marks))
 		if err != nil || n == nil || strings.Contains(n.Effect, "--take-ownership") != needsFlag {
 			t.Errorf("%s: %+v, %v", marks, n, err)
@@ -85,16 +90,29 @@ func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 		edit       func(*v1alpha1.SQLServerLogin)
 		spec, says string
 	}{
-		"an annotation": {edit: func(l *v1alpha1.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} }, spec: "", says: ""},
+		"an annotation": {
+			edit: func(l *v1alpha1.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} },
+			spec: "",
+			says: "",
+		},
 		// Drift detection leaves fields that the manifest lacks: fluxcd/helm-controller#803.
-		"a new field":     {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, spec: "    connection:\n      database: \"Y\"\n", says: "keeps the new fields"},
-		"a removed field": {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" }, spec: "    name: null\n", says: "sets the values from Git again"},
+		"a new field": {
+			edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" },
+			spec: "    connection:\n      database: \"Y\"\n",
+			says: "keeps the new fields",
+		},
+		"a removed field": {
+			edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" },
+			spec: "    name: null\n",
+			says: "sets the values from Git again",
+		},
 		"both": {
 			edit: func(l *v1alpha1.SQLServerLogin) {
 				l.Spec.Name = "a"
 				l.Spec.Connection.Database = "b"
 			},
-			spec: "    connection:\n      database: b\n    name: a\n", says: "sets the values from Git again",
+			spec: "    connection:\n      database: b\n    name: a\n",
+			says: "sets the values from Git again",
 		},
 	} {
 		seen := marked(kustomization)
@@ -108,7 +126,8 @@ func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 			continue
 		}
 		var b strings.Builder
-		if n.Write(&b); !strings.HasSuffix(b.String(), "    namespace: prod\n  spec:\n"+c.spec+"\n") || !strings.Contains(n.Effect, c.says) {
+		if n.Write(&b); !strings.HasSuffix(b.String(), "    namespace: prod\n  spec:\n"+c.spec+"\n") ||
+			!strings.Contains(n.Effect, c.says) {
 			t.Errorf("%s: %s\n%s", name, n.Effect, &b)
 		}
 	}

@@ -30,7 +30,8 @@ type Notice struct {
 	Action Action `json:"action"`
 	// Effect says what the tool does to the change.
 	Effect string `json:"effect"`
-	// Manifest names the object. Its spec is the whole one for Create, a JSON merge patch for Patch, and null for Delete.
+	// Manifest names the object. Its spec is the whole one for Create, a JSON merge patch for Patch, and
+	// null for Delete.
 	Manifest Manifest `json:"manifest"`
 }
 
@@ -74,7 +75,8 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 	} else if onlyAdds(was, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
-	return owner.notice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s", owner, seen.GetName(), effect, owner.source()), nil
+	return owner.notice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
+		owner, seen.GetName(), effect, owner.source()), nil
 }
 
 // OfCreation returns the notice for a new object, or nil if no tool manages its server.
@@ -91,7 +93,8 @@ func OfCreation(kind string, o, server client.Object) (*Notice, error) {
 	if owner.Kind == Release {
 		where += ", and upgrade with --take-ownership: otherwise Helm refuses an object that exists"
 	}
-	return owner.notice(Create, kind, o, spec, "%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
+	return owner.notice(Create, kind, o, spec,
+		"%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
 		owner, server.GetName(), o.GetName(), where), nil
 }
 
@@ -101,13 +104,29 @@ func OfDeletion(kind string, o client.Object) *Notice {
 	if owner == nil {
 		return nil
 	}
-	return owner.notice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s", owner, o.GetName(), owner.source())
+	return owner.notice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
+		owner, o.GetName(), owner.source())
 }
 
-func (o *Owner) notice(a Action, kind string, object client.Object, spec json.RawMessage, format string, args ...any) *Notice {
+func (o *Owner) notice(
+	a Action,
+	kind string,
+	object client.Object,
+	spec json.RawMessage,
+	format string,
+	args ...any,
+) *Notice {
 	return &Notice{
-		Tool: o.Tool, Owner: o.Object(), Action: a, Effect: fmt.Sprintf(format, args...),
-		Manifest: Manifest{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind, Metadata: Metadata{Name: object.GetName(), Namespace: object.GetNamespace()}, Spec: spec},
+		Tool:   o.Tool,
+		Owner:  o.Object(),
+		Action: a,
+		Effect: fmt.Sprintf(format, args...),
+		Manifest: Manifest{
+			APIVersion: v1alpha1.GroupVersion.String(),
+			Kind:       kind,
+			Metadata:   Metadata{Name: object.GetName(), Namespace: object.GetNamespace()},
+			Spec:       spec,
+		},
 	}
 }
 
@@ -144,7 +163,8 @@ func members(text json.RawMessage) (m map[string]json.RawMessage) {
 	return m
 }
 
-// onlyAdds reports whether a merge patch leaves every value as it was. No tool removes a field that its manifest never had.
+// onlyAdds reports whether a merge patch leaves every value as it was. No tool removes a field that its
+// manifest never had.
 func onlyAdds(was, patch json.RawMessage) bool {
 	if was == nil {
 		return true

@@ -35,7 +35,8 @@ const (
 // Owner is the tool that manages an object.
 type Owner struct {
 	Tool Tool
-	// Kind, Namespace and Name are those of the tool's own object. The last two are empty if the metadata does not tell.
+	// Kind, Namespace and Name are those of the tool's own object. The last two are empty if the metadata
+	// does not tell.
 	Kind, Namespace, Name string
 }
 
@@ -58,11 +59,16 @@ func (o *Owner) String() string {
 	return string(o.Tool) + " (" + o.Object() + ")"
 }
 
-// OwnerOf returns the tool that manages an object, or nil. It trusts labels and annotations first, and then field managers.
+// OwnerOf returns the tool that manages an object, or nil. It trusts labels and annotations first, and
+// then field managers.
 func OwnerOf(o metav1.Object) *Owner {
 	marked := MarkedOwner(o)
 	// Argo CD ignores a tracking ID that was copied from another object.
-	if id := o.GetAnnotations()[argoTracking]; marked != nil && marked.Tool == ArgoCD && id != "" && !strings.HasSuffix(id, ":"+o.GetNamespace()+"/"+o.GetName()) && strings.Count(id, "/") > 1 {
+	if id := o.GetAnnotations()[argoTracking]; marked != nil &&
+		marked.Tool == ArgoCD &&
+		id != "" &&
+		!strings.HasSuffix(id, ":"+o.GetNamespace()+"/"+o.GetName()) &&
+		strings.Count(id, "/") > 1 {
 		marked = helmOwner(o)
 	}
 	if marked != nil && marked.Tool != Helm {
@@ -82,15 +88,26 @@ func OwnerOf(o metav1.Object) *Owner {
 	return marked
 }
 
-// MarkedOwner is OwnerOf by labels and annotations alone. Flux and Argo CD take precedence over Helm, because they install charts.
+// MarkedOwner is OwnerOf by labels and annotations alone. Flux and Argo CD take precedence over Helm,
+// because they install charts.
 func MarkedOwner(o metav1.Object) *Owner {
 	labels := o.GetLabels()
 	app, _, _ := strings.Cut(o.GetAnnotations()[argoTracking], ":")
 	switch app = cmp.Or(app, labels["argocd.argoproj.io/instance"]); {
 	case labels[fluxHelm+"name"] != "":
-		return &Owner{Tool: Flux, Kind: HelmRelease, Namespace: labels[fluxHelm+"namespace"], Name: labels[fluxHelm+"name"]}
+		return &Owner{
+			Tool:      Flux,
+			Kind:      HelmRelease,
+			Namespace: labels[fluxHelm+"namespace"],
+			Name:      labels[fluxHelm+"name"],
+		}
 	case labels[fluxKustomize+"name"] != "":
-		return &Owner{Tool: Flux, Kind: Kustomization, Namespace: labels[fluxKustomize+"namespace"], Name: labels[fluxKustomize+"name"]}
+		return &Owner{
+			Tool:      Flux,
+			Kind:      Kustomization,
+			Namespace: labels[fluxKustomize+"namespace"],
+			Name:      labels[fluxKustomize+"name"],
+		}
 	case app != "":
 		return application(app)
 	}
@@ -110,7 +127,12 @@ func helmOwner(o metav1.Object) *Owner {
 	if release == "" && o.GetLabels()["app.kubernetes.io/managed-by"] != "Helm" {
 		return nil
 	}
-	return &Owner{Tool: Helm, Kind: Release, Namespace: o.GetAnnotations()["meta.helm.sh/release-namespace"], Name: release}
+	return &Owner{
+		Tool:      Helm,
+		Kind:      Release,
+		Namespace: o.GetAnnotations()["meta.helm.sh/release-namespace"],
+		Name:      release,
+	}
 }
 
 func wrote(o metav1.Object, managers ...string) bool {
@@ -148,9 +170,11 @@ func (o *Owner) reverts(object metav1.Object) string {
 		if has(object, fluxHelm+"driftDetection", "disabled") {
 			return "drift detection skips it, but an upgrade can set the chart's values again"
 		}
-		return "with driftDetection enabled, its next reconciliation sets the chart's values again; otherwise an upgrade can"
+		return "with driftDetection enabled, its next reconciliation sets the chart's values again; " +
+			"otherwise an upgrade can"
 	}
-	return "with Helm 4, the next upgrade fails with a conflict if the chart has other values; Helm 3 sets the chart's values when they change"
+	return "with Helm 4, the next upgrade fails with a conflict if the chart has other values; " +
+		"Helm 3 sets the chart's values when they change"
 }
 
 // source is where the tool's manifests are edited.

@@ -15,17 +15,38 @@ type section struct{ title, flags string }
 
 // sections lists the verbs that have many flags.
 func sections() map[string][]section {
-	backups := section{title: "Backups", flags: "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule backup-log-interval backup-exclude backup-mode"}
-	store := section{title: "Connection to the backup store", flags: "backup-endpoint backup-region backup-addressing-style backup-ca-configmap"}
+	backups := section{
+		title: "Backups",
+		flags: "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule " +
+			"backup-log-interval backup-exclude backup-mode",
+	}
+	store := section{
+		title: "Connection to the backup store",
+		flags: "backup-endpoint backup-region backup-addressing-style backup-ca-configmap",
+	}
 	encryption := section{title: "Encryption", flags: "encrypt-backups encrypt-databases backup-recovery-public-key"}
-	growth := section{title: "Automatic volume expansion", flags: "max-storage max-log-storage max-tempdb-storage max-backup-storage"}
+	growth := section{
+		title: "Automatic volume expansion",
+		flags: "max-storage max-log-storage max-tempdb-storage max-backup-storage",
+	}
 	server := []section{
 		{title: "Server", flags: "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret"},
-		{title: "Separate volumes", flags: "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage backup-storage-class"},
+		{
+			title: "Separate volumes",
+			flags: "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage " +
+				"backup-storage-class",
+		},
 		growth, backups, store, encryption,
-		{title: "Restore from backups", flags: "restore-from restore-secret backup-same-store recovery-key-file recovery-key-secret restore-at restore-backup restore-database restore-jobs restore-follow"},
+		{
+			title: "Restore from backups",
+			flags: "restore-from restore-secret backup-same-store recovery-key-file recovery-key-secret restore-at " +
+				"restore-backup restore-database restore-jobs restore-follow",
+		},
 		{title: "Archive to restore from", flags: "restore-server restore-archive restore-ignore-archive"},
-		{title: "Connection to the store to restore from", flags: "restore-endpoint restore-region restore-addressing-style restore-ca-configmap"},
+		{
+			title: "Connection to the store to restore from",
+			flags: "restore-endpoint restore-region restore-addressing-style restore-ca-configmap",
+		},
 	}
 	operator := []section{
 		{title: "Common flags", flags: "image registry image-pull-secret watch-namespaces monitoring"},
@@ -33,40 +54,67 @@ func sections() map[string][]section {
 	}
 	return map[string][]section{
 		"create ag": slices.Concat([]section{
-			{title: "Common flags", flags: "accept-eula edition replicas async database memory cpu storage storage-class"},
+			{
+				title: "Common flags",
+				flags: "accept-eula edition replicas async database memory cpu storage storage-class",
+			},
 			{title: "Availability group", flags: "witness readable contained preferred-primary durability profile"},
 		}, server),
 		"create instance": slices.Concat([]section{
 			{title: "Common flags", flags: "accept-eula edition memory cpu storage storage-class"},
 			{title: "Availability", flags: "move-on-node-loss restart-window restart-window-duration"},
 		}, server),
-		"install":          slices.Concat(operator, []section{{title: "Installation", flags: "patch record force-conflicts preflight"}}),
-		"upgrade":          slices.Concat(operator, []section{{title: "Installation", flags: "patch record force-conflicts prune"}}),
+		"install": slices.Concat(operator, []section{{
+			title: "Installation",
+			flags: "patch record force-conflicts preflight",
+		}}),
+		"upgrade": slices.Concat(operator, []section{{
+			title: "Installation",
+			flags: "patch record force-conflicts prune",
+		}}),
 		"backup configure": {backups, store, encryption},
 		"backup create":    {{title: "Backup", flags: "database name keep-until"}},
-		"cutover":          {{title: "Source", flags: "source-context source-namespace source-name"}, {title: "Data loss", flags: "allow-data-loss without"}},
-		"database add":     {{title: "Init scripts", flags: "init encoding"}},
-		"database init":    {{title: "Init scripts", flags: "again init encoding"}},
+		"cutover": {
+			{title: "Source", flags: "source-context source-namespace source-name"},
+			{title: "Data loss", flags: "allow-data-loss without"},
+		},
+		"database add":  {{title: "Init scripts", flags: "init encoding"}},
+		"database init": {{title: "Init scripts", flags: "again init encoding"}},
 		"database import": {
 			{title: "Database", flags: "database new-name certificate-secret enable-broker"},
 			{title: "Import from an object store", flags: "source source-url source-secret path follow read-all"},
-			{title: "Connection to the object store", flags: "source-endpoint source-region source-addressing-style source-ca-configmap"},
+			{
+				title: "Connection to the object store",
+				flags: "source-endpoint source-region source-addressing-style source-ca-configmap",
+			},
 		},
-		"failover":  {{title: "Failover", flags: "to allow-data-loss"}, {title: "Without an operator", flags: "direct operator-namespace"}},
+		"failover": {
+			{title: "Failover", flags: "to allow-data-loss"},
+			{title: "Without an operator", flags: "direct operator-namespace"},
+		},
 		"login add": {{title: "Access", flags: "database role"}},
 		"login import": {
 			{title: "Common flags", flags: "from login password-file all overwrite target-login"},
-			{title: "TLS of the source", flags: "source-ca-file source-certificate-name trust-source-certificate allow-old-tls"},
+			{
+				title: "TLS of the source",
+				flags: "source-ca-file source-certificate-name trust-source-certificate allow-old-tls",
+			},
 		},
-		"resize":  {{title: "Sizes", flags: "memory cpu storage log-storage tempdb-storage backup-storage"}, growth},
-		"restore": {{title: "What to restore", flags: "database at backup archive"}, {title: "Where to restore it", flags: "new-name replace"}},
-		"scale":   {{title: "Replicas", flags: "replicas async"}},
+		"resize": {{title: "Sizes", flags: "memory cpu storage log-storage tempdb-storage backup-storage"}, growth},
+		"restore": {
+			{title: "What to restore", flags: "database at backup archive"},
+			{title: "Where to restore it", flags: "new-name replace"},
+		},
+		"scale": {{title: "Replicas", flags: "replicas async"}},
 	}
 }
 
 // general follows the sections of each listed verb, as far as the verb has these flags.
 func general() []section {
-	return []section{{title: "Dry run and confirmation", flags: "dry-run yes confirm reason"}, {title: "Waiting and output", flags: "wait timeout quiet verbose output template"}}
+	return []section{
+		{title: "Dry run and confirmation", flags: "dry-run yes confirm reason"},
+		{title: "Waiting and output", flags: "wait timeout quiet verbose output template"},
+	}
 }
 
 // Group is a titled list of flags.

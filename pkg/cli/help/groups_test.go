@@ -23,7 +23,9 @@ const mostFlags = 12
 func tree() (map[string]*cobra.Command, func(*pflag.Flag) bool) {
 	streams, _, _, _ := iostreams.Test()
 	out := map[string]*cobra.Command{}
-	for todo := cli.NewRoot("kubectl-mssql", streams).Commands(); len(todo) > 0; todo = slices.Concat(todo[1:], todo[0].Commands()) {
+	for todo := cli.NewRoot(
+		"kubectl-mssql", streams,
+	).Commands(); len(todo) > 0; todo = slices.Concat(todo[1:], todo[0].Commands()) {
 		out[rights.Path(todo[0])] = todo[0]
 	}
 	return out, func(f *pflag.Flag) bool { return out["options"].Flag(f.Name) == f }
@@ -47,7 +49,9 @@ func TestGroups_NameOnlyFlagsThatExist(t *testing.T) {
 		}
 	}
 	for _, name := range general {
-		if !slices.ContainsFunc(slices.Collect(maps.Keys(own)), func(path string) bool { return commands[path].Flag(name) != nil }) {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(own)), func(path string) bool {
+			return commands[path].Flag(name) != nil
+		}) {
 			t.Errorf("no verb with groups has --%s", name)
 		}
 	}
@@ -73,7 +77,8 @@ func TestGroups_KeepTheOrderOfTheTableAndPutNewFlagsLast(t *testing.T) {
 	for _, g := range help.Groups(commands["failover"], shared) {
 		got = append(got, g.Title+": "+g.Flags[0].Name)
 	}
-	want := "Failover: to; Without an operator: direct; Dry run and confirmation: dry-run; Waiting and output: wait; Other flags: a-new-one"
+	want := "Failover: to; Without an operator: direct; Dry run and confirmation: dry-run; Waiting and output: wait; " +
+		"Other flags: a-new-one"
 	if diff := cmp.Diff(want, strings.Join(got, "; ")); diff != "" {
 		t.Error(diff)
 	}

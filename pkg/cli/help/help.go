@@ -35,14 +35,16 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 	options := &cobra.Command{
 		Use:   "options",
 		Short: "List the flags that every verb accepts",
-		Long:  "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: kubectl refuses flags that stand before it.",
+		Long: "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: " +
+			"kubectl refuses flags that stand before it.",
 	}
 	options.PersistentFlags().AddFlagSet(shared)
 	root.AddCommand(options)
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
 	help.Long, help.Example = "", "  "+help.CommandPath()+" install --permissions"
-	permissions := help.Flags().Bool("permissions", false, "List the permissions of the Kubernetes API that the verb needs")
+	permissions := help.Flags().Bool("permissions", false,
+		"List the permissions of the Kubernetes API that the verb needs")
 	help.Args = func(_ *cobra.Command, args []string) error {
 		if found, rest, _ := root.Find(args); len(rest) > 0 && found.HasSubCommands() {
 			hint := arguments.DidYouMean(found, rest[0]) + "see the verbs: " + found.CommandPath() + " --help"

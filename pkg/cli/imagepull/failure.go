@@ -1,5 +1,5 @@
-// Package imagepull reads from pods that a node cannot pull an image, and why. install, upgrade, create and restart use it to
-// report the registry's answer at once instead of waiting for their timeout.
+// Package imagepull reads from pods that a node cannot pull an image, and why. install, upgrade, create and restart use
+// it to report the registry's answer at once instead of waiting for their timeout.
 package imagepull
 
 import (
@@ -45,13 +45,20 @@ type Failure struct {
 
 // Of returns the first container of the pod whose image cannot be pulled.
 func Of(pod *corev1.Pod) (Failure, bool) {
-	for i, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+	for i, statuses := range [][]corev1.ContainerStatus{
+		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses,
+	} {
 		for _, c := range statuses {
 			waiting := c.State.Waiting
 			if waiting == nil {
 				continue
 			}
-			f := Failure{Namespace: pod.Namespace, Node: pod.Spec.NodeName, Image: cmp.Or(imageOf(pod, c.Name), c.Image), Init: i == 0}
+			f := Failure{
+				Namespace: pod.Namespace,
+				Node:      pod.Spec.NodeName,
+				Image:     cmp.Or(imageOf(pod, c.Name), c.Image),
+				Init:      i == 0,
+			}
 			f.Answer = answer(waiting.Message, f.Image)
 			switch waiting.Reason {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
@@ -86,7 +93,8 @@ func imageOf(pod *corev1.Pod, container string) string {
 
 // Error says in one sentence what cannot be pulled, and why.
 func (f Failure) Error() string {
-	return fmt.Sprintf("node %s cannot pull the image %s: %s", f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
+	return fmt.Sprintf("node %s cannot pull the image %s: %s",
+		f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
 }
 
 // Retrying is the progress line while the node tries again. An answer that will end the command is left to its error.
@@ -107,17 +115,22 @@ func (f Failure) Registry() string {
 }
 
 // wrapping matches what the kubelet, containerd and CRI-O put before the answer itself.
-var wrapping = regexp.MustCompile(`(?i)^(?:(?:back-off pulling image|failed to pull and unpack image|failed to resolve (?:reference|image)|` +
-	`failed to apply default image tag|couldn't parse image \w+|failed to do request|(?:head|get) "[^"]*"|errimagepull|` +
-	`initializing source \S+|pinging container registry \S+)(?: "[^"]*")?(?:: |$)|rpc error: code = \w+ desc = )+`)
+var wrapping = regexp.MustCompile(
+	`(?i)^(?:(?:back-off pulling image|failed to pull and unpack image|failed to resolve (?:reference|image)|` +
+		`failed to apply default image tag|couldn't parse image \w+|failed to do request|(?:head|get) "[^"]*"|errimagepull|` +
+		`initializing source \S+|pinging container registry \S+)(?: "[^"]*")?(?:: |$)|rpc error: code = \w+ desc = )+`,
+)
 
 // request matches the ways in which versions of containerd repeat their request before the registry's HTTP status.
-var request = regexp.MustCompile(`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `)
+var request = regexp.MustCompile(
+	`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `,
+)
 
 func answer(message, image string) string {
 	text := wrapping.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
 	text = request.ReplaceAllString(text, "the registry answers: ")
-	// containerd repeats the reference before "not found", with the registry that it has filled in and without the tag of a digest.
+	// containerd repeats the reference before "not found", with the registry that it has filled in and
+	// without the tag of a digest.
 	if reference, rest, ok := strings.Cut(text, ": "); ok && rest == "not found" && !strings.Contains(reference, " ") {
 		return "the registry answers: not found"
 	}
@@ -131,9 +144,24 @@ var causes = []struct {
 }{
 	{cause: Unknown, words: regexp.MustCompile(`(?i)toomanyrequests|too many requests|qps exceeded`)},
 	{cause: Untrusted, words: regexp.MustCompile(`(?i)x509: |http response to https client`)},
-	{cause: Unreachable, words: regexp.MustCompile(`(?i)no such host|connection refused|network is unreachable|no route to host|server misbehaving|dial tcp.*i/o timeout`)},
-	{cause: Denied, words: regexp.MustCompile(`(?i)unauthorized|403 forbidden|denied|authorization failed|authentication required|invalid username/password`)},
-	{cause: NotFound, words: regexp.MustCompile(`(?i)not found|manifest unknown|name unknown|no match for platform|no image found in`)},
+	{
+		cause: Unreachable,
+		words: regexp.MustCompile(
+			`(?i)no such host|connection refused|network is unreachable|no route to host|server misbehaving|dial tcp.*i/o timeout`,
+		),
+	},
+	{
+		cause: Denied,
+		words: regexp.MustCompile(
+			`(?i)unauthorized|403 forbidden|denied|authorization failed|authentication required|invalid username/password`,
+		),
+	},
+	{
+		cause: NotFound,
+		words: regexp.MustCompile(
+			`(?i)not found|manifest unknown|name unknown|no match for platform|no image found in`,
+		),
+	},
 }
 
 func causeOf(answer string) Cause {

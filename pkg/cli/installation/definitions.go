@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// KeepDefinitions refuses to install this plugin's CRDs if an operator in another namespace is at least one minor version
-// newer. All operators of a cluster share the CRDs, and older CRDs would drop the fields that the newer operator has stored.
+// KeepDefinitions refuses to install this plugin's CRDs if an operator in another namespace is at least
+// one minor version newer. All operators of a cluster share the CRDs, and older CRDs would drop the
+// fields that the newer operator has stored.
 // Versions that cannot be parsed and operators that cannot be listed are ignored.
 func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) error {
 	own, err := Parse(version.Get().Version)
@@ -28,8 +29,11 @@ func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) err
 			continue
 		}
 		if other.Major() > own.Major() || (other.Major() == own.Major() && other.Minor() > own.Minor()) {
-			return exit.Errorf(exit.Refused, fmt.Sprintf("use a plugin of version %s or newer; its flag --image can keep an older operator here", i.Version),
-				"the CRDs of version %s would drop fields that the operator in namespace %s, version %s, has stored", own, i.Namespace, i.Version)
+			return exit.Errorf(exit.Refused,
+				fmt.Sprintf("use a plugin of version %s or newer; its flag --image can keep an older operator here",
+					i.Version),
+				"the CRDs of version %s would drop fields that the operator in namespace %s, version %s, has stored",
+				own, i.Namespace, i.Version)
 		}
 	}
 	return nil

@@ -37,7 +37,8 @@ func Explain(err error) error {
 			return exit.With(exit.Conflict, "another tool owns these fields; --force-conflicts takes them over", err)
 		}
 		what, _, _ := strings.Cut(err.Error(), ": ")
-		return exit.Errorf(exit.Conflict, "change it with that tool, or take the fields over with --force-conflicts", "%s: these fields have other owners: %s", what, owners)
+		return exit.Errorf(exit.Conflict, "change it with that tool, or take the fields over with --force-conflicts",
+			"%s: these fields have other owners: %s", what, owners)
 	case apierrors.IsForbidden(err):
 		return exit.With(exit.Forbidden, "this needs the permissions of a cluster administrator", err)
 	}
@@ -71,14 +72,17 @@ func RefuseForeign(i *Installation) error {
 		"the operator in namespace %s is managed by %s", i.Namespace, i.Owner)
 }
 
-// RefuseStepBack refuses a downgrade: the older operator does not know what the newer one has stored, and its CRDs drop it.
-// Any upgrade is allowed, because every version reads what earlier ones have stored. Versions that cannot be parsed, such as
-// custom tags, are allowed too. To downgrade deliberately, the user uninstalls first.
+// RefuseStepBack refuses a downgrade: the older operator does not know what the newer one has stored, and
+// its CRDs drop it.
+// Any upgrade is allowed, because every version reads what earlier ones have stored. Versions that cannot be parsed,
+// such as custom tags, are allowed too. To downgrade deliberately, the user uninstalls first.
 func RefuseStepBack(present *Installation, to string, program cmdline.Program) error {
 	if present == nil || !isOlder(to, present.Version) {
 		return nil
 	}
-	return exit.Errorf(exit.Refused, fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: SQL Server keeps running, without automatic failover", present.Version, program.Command("uninstall")),
+	return exit.Errorf(exit.Refused,
+		fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: "+
+			"SQL Server keeps running, without automatic failover", present.Version, program.Command("uninstall")),
 		"cannot downgrade the operator from version %s to %s", present.Version, to)
 }
 

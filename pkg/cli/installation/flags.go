@@ -35,17 +35,24 @@ func (f *Flags) Add(fl *pflag.FlagSet) {
 	d := manifests.Default()
 	f.set = fl
 	fl.StringVar(&f.image, "image", d.Image, "Image of the operator")
-	fl.StringVar(&f.registry, "registry", "", "Registry, with path, that mirrors the image: registry.example.com/mirror")
-	fl.StringVar(&f.pullPolicy, "image-pull-policy", string(d.ImagePullPolicy), "Pull policy of the image: Always, IfNotPresent or Never")
+	fl.StringVar(&f.registry, "registry", "",
+		"Registry, with path, that mirrors the image: registry.example.com/mirror")
+	fl.StringVar(&f.pullPolicy, "image-pull-policy", string(d.ImagePullPolicy),
+		"Pull policy of the image: Always, IfNotPresent or Never")
 	fl.StringSliceVar(&f.pullSecrets, "image-pull-secret", nil, "Secret to pull the image with")
 	fl.Int32Var(&f.replicas, "replicas", d.Replicas, "Number of controllers; one is active, the others stand by")
-	fl.StringSliceVar(&f.watch, "watch-namespaces", nil, "Watch only these namespaces, with Roles instead of a ClusterRole; an empty value means all")
+	fl.StringSliceVar(&f.watch, "watch-namespaces", nil,
+		"Watch only these namespaces, with Roles instead of a ClusterRole; an empty value means all")
 	fl.StringVar(&f.logLevel, "log-level", d.LogLevel, "Log level: debug, info, warn or error")
 	fl.StringToStringVar(&f.nodeSelector, "node-selector", nil, "Labels of the nodes that the controllers can run on")
-	fl.StringSliceVar(&f.tolerations, "tolerations", nil, "Taints that the controllers tolerate: key, key=value, key:Effect or key=value:Effect")
-	fl.BoolVar(&f.networkPolicy, "network-policy", false, "Create a NetworkPolicy that allows only health checks and metrics")
-	fl.BoolVar(&f.monitoring, "monitoring", false, "Create PodMonitors, alerts and Grafana dashboards; needs the Prometheus operator")
-	fl.StringArrayVar(&f.patchFiles, "patch", nil, "File with strategic merge patches for the manifests; can be repeated")
+	fl.StringSliceVar(&f.tolerations, "tolerations", nil,
+		"Taints that the controllers tolerate: key, key=value, key:Effect or key=value:Effect")
+	fl.BoolVar(&f.networkPolicy, "network-policy", false,
+		"Create a NetworkPolicy that allows only health checks and metrics")
+	fl.BoolVar(&f.monitoring, "monitoring", false,
+		"Create PodMonitors, alerts and Grafana dashboards; needs the Prometheus operator")
+	fl.StringArrayVar(&f.patchFiles, "patch", nil,
+		"File with strategic merge patches for the manifests; can be repeated")
 }
 
 // Given reports whether the command line has a flag.
@@ -79,10 +86,17 @@ func allFlags(o manifests.Options) []Flag {
 		patch = "FILE"
 	}
 	return []Flag{
-		{Name: "image", Value: o.Image}, {Name: "image-pull-policy", Value: string(o.ImagePullPolicy)}, {Name: "image-pull-secret", Value: strings.Join(o.ImagePullSecrets, ",")},
-		{Name: "replicas", Value: strconv.Itoa(int(o.Replicas))}, {Name: "watch-namespaces", Value: strings.Join(o.WatchNamespaces, ",")}, {Name: "log-level", Value: o.LogLevel},
-		{Name: "node-selector", Value: labels.Set(o.NodeSelector).String()}, {Name: "tolerations", Value: strings.Join(tolerations, ",")},
-		{Name: "network-policy", Value: strconv.FormatBool(o.NetworkPolicy)}, {Name: "monitoring", Value: strconv.FormatBool(o.Monitoring)}, {Name: "patch", Value: patch},
+		{Name: "image", Value: o.Image},
+		{Name: "image-pull-policy", Value: string(o.ImagePullPolicy)},
+		{Name: "image-pull-secret", Value: strings.Join(o.ImagePullSecrets, ",")},
+		{Name: "replicas", Value: strconv.Itoa(int(o.Replicas))},
+		{Name: "watch-namespaces", Value: strings.Join(o.WatchNamespaces, ",")},
+		{Name: "log-level", Value: o.LogLevel},
+		{Name: "node-selector", Value: labels.Set(o.NodeSelector).String()},
+		{Name: "tolerations", Value: strings.Join(tolerations, ",")},
+		{Name: "network-policy", Value: strconv.FormatBool(o.NetworkPolicy)},
+		{Name: "monitoring", Value: strconv.FormatBool(o.Monitoring)},
+		{Name: "patch", Value: patch},
 	}
 }
 
@@ -94,7 +108,8 @@ func (f *Flags) Apply(o *manifests.Options) error {
 	}
 	if given("registry") {
 		if f.registry == "" || strings.Contains(f.registry, "://") {
-			return exit.Errorf(exit.Usage, "write it as registry.example.com/mirror", "%q is not a registry", f.registry)
+			return exit.Errorf(exit.Usage, "write it as registry.example.com/mirror",
+				"%q is not a registry", f.registry)
 		}
 		o.SetRegistry(f.registry)
 	}
@@ -161,7 +176,8 @@ func Validate(o *manifests.Options) error {
 	switch o.ImagePullPolicy {
 	case corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
 	default:
-		return exit.Errorf(exit.Usage, "use Always, IfNotPresent or Never", "unknown image pull policy %q", o.ImagePullPolicy)
+		return exit.Errorf(exit.Usage, "use Always, IfNotPresent or Never",
+			"unknown image pull policy %q", o.ImagePullPolicy)
 	}
 	switch o.LogLevel {
 	case "debug", "info", "warn", "error":
@@ -195,7 +211,8 @@ func ParseToleration(text string) (corev1.Toleration, error) {
 		t.Key = ""
 	}
 	bad := func(why string) error {
-		return exit.Errorf(exit.Usage, "write key, key=value, key:Effect or key=value:Effect", "toleration %q: %s", text, why)
+		return exit.Errorf(exit.Usage, "write key, key=value, key:Effect or key=value:Effect",
+			"toleration %q: %s", text, why)
 	}
 	if t.Key != "" {
 		if errs := validation.IsQualifiedName(t.Key); len(errs) > 0 {

@@ -1,5 +1,5 @@
-// Package installation finds and describes the operators in a cluster, compares their versions with the plugin's, and holds
-// the steps that install, upgrade and uninstall share.
+// Package installation finds and describes the operators in a cluster, compares their versions with the plugin's, and
+// holds the steps that install, upgrade and uninstall share.
 package installation
 
 import (
@@ -26,20 +26,23 @@ type Installation struct {
 	Settings      *manifests.Settings
 	SettingsError string
 	Image         string
-	// Version comes from the image's tag or, failing that, from the settings if they name this image. It is empty if neither has
-	// one.
+	// Version comes from the image's tag or, failing that, from the settings if they name this image. It
+	// is empty if neither has one.
 	Version string
 	Owner   *Owner
 }
 
-// Find lists the operators of the cluster, sorted by namespace. If the user may not list Deployments in all namespaces, it
-// searches only the default namespace of the operator.
+// Find lists the operators of the cluster, sorted by namespace. If the user may not list Deployments in all namespaces,
+// it searches only the default namespace of the operator.
 func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 	var list appsv1.DeploymentList
 	err := c.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 	if apierrors.IsForbidden(err) {
 		var d appsv1.Deployment
-		if one := c.Get(ctx, client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}, &d); one == nil {
+		if one := c.Get(ctx, client.ObjectKey{
+			Namespace: manifests.DefaultNamespace,
+			Name:      manifests.Name,
+		}, &d); one == nil {
 			list.Items = []appsv1.Deployment{d}
 			err = nil
 		}
@@ -127,8 +130,8 @@ func (i Installation) Watches(namespace string) bool {
 	return len(w) == 0 || slices.Contains(w, namespace)
 }
 
-// Overlaps returns a namespace that is in watch and that this operator watches too. It returns "every namespace" if either
-// watches all, and "" if there is no overlap.
+// Overlaps returns a namespace that is in watch and that this operator watches too. It returns "every namespace" if
+// either watches all, and "" if there is no overlap.
 func (i Installation) Overlaps(watch []string) string {
 	mine := i.WatchNamespaces()
 	if len(mine) == 0 || len(watch) == 0 {

@@ -56,18 +56,59 @@ func TestOwnerOf_KnowsTheToolsByTheirMarks(t *testing.T) {
 		labels, annotations map[string]string
 		want                string
 	}{
-		"nobody":            {labels: nil, annotations: nil, want: ""},
-		"install itself":    {labels: map[string]string{"app.kubernetes.io/managed-by": "kubectl-mssql"}, annotations: nil, want: ""},
-		"Helm":              {labels: map[string]string{"app.kubernetes.io/managed-by": "Helm"}, annotations: map[string]string{"meta.helm.sh/release-name": "sql", "meta.helm.sh/release-namespace": "ops"}, want: "Helm (release ops/sql)"},
-		"a HelmRelease":     {labels: map[string]string{"app.kubernetes.io/managed-by": "Helm", "helm.toolkit.fluxcd.io/name": "sql", "helm.toolkit.fluxcd.io/namespace": "flux"}, annotations: nil, want: "Flux (HelmRelease flux/sql)"},
-		"a Kustomization":   {labels: map[string]string{"kustomize.toolkit.fluxcd.io/name": "infra", "kustomize.toolkit.fluxcd.io/namespace": "flux"}, annotations: nil, want: "Flux (Kustomization flux/infra)"},
-		"Argo CD by label":  {labels: map[string]string{"argocd.argoproj.io/instance": "sql"}, annotations: nil, want: "Argo CD (Application sql)"},
-		"Argo CD by ID":     {labels: nil, annotations: map[string]string{"argocd.argoproj.io/tracking-id": "sql:apps/Deployment:ns/x"}, want: "Argo CD (Application sql)"},
-		"OLM":               {labels: map[string]string{"olm.owner": "mssql.v1", "olm.owner.kind": "ClusterServiceVersion"}, annotations: nil, want: "OLM (ClusterServiceVersion mssql.v1)"},
-		"OLM by its prefix": {labels: map[string]string{"operators.coreos.com/mssql.ops": ""}, annotations: nil, want: "OLM"},
+		"nobody": {labels: nil, annotations: nil, want: ""},
+		"install itself": {
+			labels:      map[string]string{"app.kubernetes.io/managed-by": "kubectl-mssql"},
+			annotations: nil,
+			want:        "",
+		},
+		"Helm": {
+			labels:      map[string]string{"app.kubernetes.io/managed-by": "Helm"},
+			annotations: map[string]string{"meta.helm.sh/release-name": "sql", "meta.helm.sh/release-namespace": "ops"},
+			want:        "Helm (release ops/sql)",
+		},
+		"a HelmRelease": {
+			labels: map[string]string{
+				"app.kubernetes.io/managed-by":     "Helm",
+				"helm.toolkit.fluxcd.io/name":      "sql",
+				"helm.toolkit.fluxcd.io/namespace": "flux",
+			},
+			annotations: nil,
+			want:        "Flux (HelmRelease flux/sql)",
+		},
+		"a Kustomization": {
+			labels: map[string]string{
+				"kustomize.toolkit.fluxcd.io/name":      "infra",
+				"kustomize.toolkit.fluxcd.io/namespace": "flux",
+			},
+			annotations: nil,
+			want:        "Flux (Kustomization flux/infra)",
+		},
+		"Argo CD by label": {
+			labels:      map[string]string{"argocd.argoproj.io/instance": "sql"},
+			annotations: nil,
+			want:        "Argo CD (Application sql)",
+		},
+		"Argo CD by ID": {
+			labels:      nil,
+			annotations: map[string]string{"argocd.argoproj.io/tracking-id": "sql:apps/Deployment:ns/x"},
+			want:        "Argo CD (Application sql)",
+		},
+		"OLM": {
+			labels:      map[string]string{"olm.owner": "mssql.v1", "olm.owner.kind": "ClusterServiceVersion"},
+			annotations: nil,
+			want:        "OLM (ClusterServiceVersion mssql.v1)",
+		},
+		"OLM by its prefix": {
+			labels:      map[string]string{"operators.coreos.com/mssql.ops": ""},
+			annotations: nil,
+			want:        "OLM",
+		},
 	} {
 		got := ""
-		if o := OwnerOf(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Labels: tc.labels, Annotations: tc.annotations}}); o != nil {
+		if o := OwnerOf(&corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Labels: tc.labels, Annotations: tc.annotations},
+		}); o != nil {
 			got = o.String()
 			if o.Upgrade == "" {
 				t.Errorf("%s: no hint how to upgrade", name)
@@ -108,7 +149,11 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 	for name, tc := range map[string]struct {
 		watch []string
 		want  bool
-	}{"the same namespace": {watch: []string{"a"}, want: true}, "all": {watch: nil, want: true}, "another one": {watch: []string{"z"}, want: false}} {
+	}{
+		"the same namespace": {watch: []string{"a"}, want: true},
+		"all":                {watch: nil, want: true},
+		"another one":        {watch: []string{"z"}, want: false},
+	} {
 		if got := i.Overlaps(tc.watch) != ""; got != tc.want {
 			t.Errorf("%s: overlaps %v", name, got)
 		}
@@ -172,9 +217,18 @@ func TestLeftovers_NeverAreDataOrWhatOthersManage(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, manifests.Default())
-	a.Add(t, &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "of-helm",
-		Labels:      map[string]string{manifests.LabelPart: manifests.LabelPartValue, manifests.LabelInstallation: manifests.DefaultNamespace},
-		Annotations: map[string]string{"meta.helm.sh/release-name": "x"}}})
+	a.Add(t, &corev1.ConfigMap{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: manifests.DefaultNamespace,
+			Name:      "of-helm",
+			Labels: map[string]string{
+				manifests.LabelPart:         manifests.LabelPartValue,
+				manifests.LabelInstallation: manifests.DefaultNamespace,
+			},
+			Annotations: map[string]string{"meta.helm.sh/release-name": "x"},
+		},
+	})
 	left, _, err := Leftovers(t.Context(), newClient(t, a), manifests.DefaultNamespace, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -198,7 +252,9 @@ func TestLeftovers_OfKindsThatMayNotBeListedAreSkippedAndTold(t *testing.T) {
 	a := clitest.Start(t)
 	install(t, a, manifests.Default())
 	a.Forbid("list", "networkpolicies")
-	left, skipped, err := Leftovers(t.Context(), newClient(t, a), manifests.DefaultNamespace, render(t, manifests.Default()))
+	left, skipped, err := Leftovers(
+		t.Context(), newClient(t, a), manifests.DefaultNamespace, render(t, manifests.Default()),
+	)
 	if err != nil || len(left) != 0 || len(skipped) != 1 || !strings.Contains(skipped[0], "NetworkPolicy") {
 		t.Errorf("left %d, skipped %v, %v", len(left), skipped, err)
 	}
@@ -207,13 +263,26 @@ func TestLeftovers_OfKindsThatMayNotBeListedAreSkippedAndTold(t *testing.T) {
 func TestParseToleration(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]corev1.Toleration{
-		"dedicated":                   {Key: "dedicated", Operator: corev1.TolerationOpExists},
-		"dedicated=infra":             {Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra"},
-		"dedicated:NoExecute":         {Key: "dedicated", Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute},
-		"a.example/b=c:NoSchedule":    {Key: "a.example/b", Operator: corev1.TolerationOpEqual, Value: "c", Effect: corev1.TaintEffectNoSchedule},
-		"*":                           {Operator: corev1.TolerationOpExists},
-		"*:NoSchedule":                {Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule},
-		"dedicated=:PreferNoSchedule": {Key: "dedicated", Operator: corev1.TolerationOpEqual, Effect: corev1.TaintEffectPreferNoSchedule},
+		"dedicated":       {Key: "dedicated", Operator: corev1.TolerationOpExists},
+		"dedicated=infra": {Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra"},
+		"dedicated:NoExecute": {
+			Key:      "dedicated",
+			Operator: corev1.TolerationOpExists,
+			Effect:   corev1.TaintEffectNoExecute,
+		},
+		"a.example/b=c:NoSchedule": {
+			Key:      "a.example/b",
+			Operator: corev1.TolerationOpEqual,
+			Value:    "c",
+			Effect:   corev1.TaintEffectNoSchedule,
+		},
+		"*":            {Operator: corev1.TolerationOpExists},
+		"*:NoSchedule": {Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule},
+		"dedicated=:PreferNoSchedule": {
+			Key:      "dedicated",
+			Operator: corev1.TolerationOpEqual,
+			Effect:   corev1.TaintEffectPreferNoSchedule,
+		},
 	} {
 		got, err := ParseToleration(text)
 		if err != nil {
@@ -242,7 +311,11 @@ func FuzzParseToleration_NeverPanics(f *testing.F) {
 func TestExplain_NamesTheOtherOwnersOfAConflict(t *testing.T) {
 	t.Parallel()
 	conflict := apierrors.NewApplyConflict([]metav1.StatusCause{
-		{Type: metav1.CauseTypeFieldManagerConflict, Message: `conflict with "helm" using apps/v1`, Field: ".spec.replicas"},
+		{
+			Type:    metav1.CauseTypeFieldManagerConflict,
+			Message: `conflict with "helm" using apps/v1`,
+			Field:   ".spec.replicas",
+		},
 		{Type: metav1.CauseTypeFieldManagerConflict, Message: `conflict with "alice"`, Field: ".metadata.labels.x"},
 	}, "Apply failed with 2 conflicts")
 	err := Explain(fmt.Errorf("apply Deployment a/b: %w", conflict))
@@ -259,16 +332,38 @@ func TestExplain_NamesTheOtherOwnersOfAConflict(t *testing.T) {
 func TestPodWaits_QuotesTheKubeletAndTheScheduler(t *testing.T) {
 	t.Parallel()
 	waiting := func(reason, message string) corev1.ContainerStatus {
-		return corev1.ContainerStatus{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}}
+		return corev1.ContainerStatus{
+			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}},
+		}
 	}
 	for name, tc := range map[string]struct {
 		status corev1.PodStatus
 		want   string
 	}{
-		"it only starts":         {status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ContainerCreating", "")}}, want: ""},
-		"no image":               {status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ImagePullBackOff", "no such image")}}, want: "ImagePullBackOff: no such image"},
-		"an init container":      {status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{waiting("CrashLoopBackOff", "")}}, want: "CrashLoopBackOff"},
-		"not schedulable":        {status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes"}}}, want: "0/3 nodes"},
+		"it only starts": {
+			status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ContainerCreating", "")}},
+			want:   "",
+		},
+		"no image": {
+			status: corev1.PodStatus{
+				ContainerStatuses: []corev1.ContainerStatus{waiting("ImagePullBackOff", "no such image")},
+			},
+			want: "ImagePullBackOff: no such image",
+		},
+		"an init container": {
+			status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{waiting("CrashLoopBackOff", "")}},
+			want:   "CrashLoopBackOff",
+		},
+		"not schedulable": {
+			status: corev1.PodStatus{
+				Conditions: []corev1.PodCondition{{
+					Type:    corev1.PodScheduled,
+					Status:  corev1.ConditionFalse,
+					Message: "0/3 nodes",
+				}},
+			},
+			want: "0/3 nodes",
+		},
 		"nothing is known of it": {status: corev1.PodStatus{}, want: ""},
 	} {
 		if got := PodWaits(&corev1.Pod{Status: tc.status}); got != tc.want {

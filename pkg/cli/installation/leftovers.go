@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// prunable returns the kinds that may be pruned, in the order of deletion. Namespaces and CRDs are never pruned, because
-// that would delete data.
+// prunable returns the kinds that may be pruned, in the order of deletion. Namespaces and CRDs are never pruned,
+// because that would delete data.
 func prunable() []schema.GroupVersionKind {
 	const rbac = "rbac.authorization.k8s.io"
 	return append(manifests.MonitoringKinds(), []schema.GroupVersionKind{
@@ -35,10 +35,15 @@ func prunable() []schema.GroupVersionKind {
 	}...)
 }
 
-// Leftovers lists the objects of an earlier installation in this namespace that are no longer rendered. It finds them by the
-// installation's label. Objects from versions without that label are found by their namespace, or by a binding to the
-// operator's ServiceAccount. skipped names the kinds that the user may not list.
-func Leftovers(ctx context.Context, c client.Client, namespace string, rendered []*unstructured.Unstructured) (left []*unstructured.Unstructured, skipped []string, err error) {
+// Leftovers lists the objects of an earlier installation in this namespace that are no longer rendered. It finds them
+// by the installation's label. Objects from versions without that label are found by their namespace, or by a binding
+// to the operator's ServiceAccount. skipped names the kinds that the user may not list.
+func Leftovers(
+	ctx context.Context,
+	c client.Client,
+	namespace string,
+	rendered []*unstructured.Unstructured,
+) (left []*unstructured.Unstructured, skipped []string, err error) {
 	wanted := map[string]bool{}
 	for _, u := range rendered {
 		wanted[identity(u)] = true
@@ -68,8 +73,8 @@ func Leftovers(ctx context.Context, c client.Client, namespace string, rendered 
 	return left, skipped, nil
 }
 
-// ours reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound to
-// the operator's ServiceAccount.
+// ours reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound
+// to the operator's ServiceAccount.
 func ours(u *unstructured.Unstructured, namespace string, bound map[string]bool) bool {
 	label, labelled := u.GetLabels()[manifests.LabelInstallation]
 	mine := label == namespace
@@ -102,7 +107,10 @@ func bindsAccount(u *unstructured.Unstructured, namespace string) bool {
 	subjects, _, _ := unstructured.NestedSlice(u.Object, "subjects")
 	return slices.ContainsFunc(subjects, func(s any) bool {
 		m, ok := s.(map[string]any)
-		return ok && m["kind"] == rbacv1.ServiceAccountKind && m["name"] == manifests.Name && m["namespace"] == namespace
+		return ok &&
+			m["kind"] == rbacv1.ServiceAccountKind &&
+			m["name"] == manifests.Name &&
+			m["namespace"] == namespace
 	})
 }
 
@@ -111,8 +119,14 @@ func identity(u *unstructured.Unstructured) string {
 	return strings.Join([]string{gvk.Group, gvk.Kind, u.GetNamespace(), u.GetName()}, "/")
 }
 
-// Remove deletes the objects in order. It ignores those that are already gone, and returns all other failures in one error.
-func Remove(ctx context.Context, c client.Client, objects []*unstructured.Unstructured, report func(u *unstructured.Unstructured, result string)) error {
+// Remove deletes the objects in order. It ignores those that are already gone, and returns all other
+// failures in one error.
+func Remove(
+	ctx context.Context,
+	c client.Client,
+	objects []*unstructured.Unstructured,
+	report func(u *unstructured.Unstructured, result string),
+) error {
 	var errs []error
 	for _, u := range objects {
 		result := "deleted"

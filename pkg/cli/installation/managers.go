@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// ManagerVersion returns the tag of the image from which a pod has copied its instance manager, or the whole image if it has no
-// tag. It returns "" for a pod without an instance manager.
+// ManagerVersion returns the tag of the image from which a pod has copied its instance manager, or the whole image if
+// it has no tag. It returns "" for a pod without an instance manager.
 func ManagerVersion(p *corev1.Pod) string {
 	for _, c := range p.Spec.InitContainers {
 		if c.Name == v1alpha1.InitContainerName {

@@ -46,8 +46,8 @@ func (i Installation) Options() manifests.Options {
 	return o
 }
 
-// NextImage returns the image of this plugin's version in the same registry. An image whose tag is not a version is a custom
-// build and stays; kept is true then.
+// NextImage returns the image of this plugin's version in the same registry. An image whose tag is not a version is a
+// custom build and stays; kept is true then.
 func NextImage(image string) (next string, kept bool) {
 	tag := manifests.ImageVersion(image)
 	if _, err := Parse(tag); err != nil || manifests.Pinned(image) {
@@ -63,22 +63,31 @@ func NextImage(image string) (next string, kept bool) {
 
 // UnknownOptions is the warning for an installation without settings.
 func (i Installation) UnknownOptions() string {
-	return fmt.Sprintf("the stored options are unknown (%s); the Deployment shows all but --monitoring, --network-policy and --patch, which you must repeat", i.SettingsError)
+	return fmt.Sprintf("the stored options are unknown (%s); the Deployment shows all but --monitoring, "+
+		"--network-policy and --patch, which you must repeat", i.SettingsError)
 }
 
-// Earlier returns the options of the last install in a namespace, or nil if there was none. They outlive a Deployment that was
-// deleted without uninstall, for which present is nil.
-func Earlier(ctx context.Context, c client.Reader, namespace string, present *Installation, p cmdline.Program) (*manifests.Options, error) {
+// Earlier returns the options of the last install in a namespace, or nil if there was none. They outlive a Deployment
+// that was deleted without uninstall, for which present is nil.
+func Earlier(
+	ctx context.Context,
+	c client.Reader,
+	namespace string,
+	present *Installation,
+	p cmdline.Program,
+) (*manifests.Options, error) {
 	if present != nil {
 		return new(present.Options()), nil
 	}
 	var cm corev1.ConfigMap
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.SettingsName}, &cm); err != nil || cm.DeletionTimestamp != nil {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.SettingsName}, &cm); err != nil ||
+		cm.DeletionTimestamp != nil {
 		return nil, Explain(client.IgnoreNotFound(err))
 	}
 	s, err := manifests.ReadSettings(&cm)
 	if err != nil {
-		return nil, exit.Errorf(exit.Refused, "note them, and give them as flags after: "+p.Kubectl("delete configmap %s -n %s", cm.Name, namespace),
+		return nil, exit.Errorf(exit.Refused,
+			"note them, and give them as flags after: "+p.Kubectl("delete configmap %s -n %s", cm.Name, namespace),
 			"cannot keep the options of an earlier installation: %w", err)
 	}
 	return &s.Options, nil

@@ -24,14 +24,22 @@ func OwnerOf(o client.Object) *Owner {
 	labels := o.GetLabels()
 	tool := gitops.MarkedOwner(o)
 	if labels["olm.owner"] != "" && (tool == nil || tool.Tool == gitops.Helm) {
-		return &Owner{Tool: "OLM", Object: labels["olm.owner.kind"] + " " + labels["olm.owner"], Upgrade: "approve the install plan of its Subscription, or change the channel"}
+		return &Owner{
+			Tool:    "OLM",
+			Object:  labels["olm.owner.kind"] + " " + labels["olm.owner"],
+			Upgrade: "approve the install plan of its Subscription, or change the channel",
+		}
 	}
 	if tool != nil {
 		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeWith(tool)}
 	}
 	for k := range labels {
 		if strings.HasPrefix(k, "operators.coreos.com/") {
-			return &Owner{Tool: "OLM", Object: "", Upgrade: "approve the install plan of its Subscription, or change the channel"}
+			return &Owner{
+				Tool:    "OLM",
+				Object:  "",
+				Upgrade: "approve the install plan of its Subscription, or change the channel",
+			}
 		}
 	}
 	return nil

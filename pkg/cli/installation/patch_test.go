@@ -54,7 +54,8 @@ func TestPatch_IsTheSameHoweverAnEditorSavedIt(t *testing.T) {
 			t.Errorf("%s:\n%s", name, diff)
 		}
 	}
-	if _, err := patchesOf(t, "kind: A\nname: Z\xfcrich\n"); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), "line 2 is not UTF-8") {
+	if _, err := patchesOf(t, "kind: A\nname: Z\xfcrich\n"); exit.Of(err) != exit.Usage ||
+		!strings.Contains(err.Error(), "line 2 is not UTF-8") {
 		t.Errorf("%v", err)
 	}
 }

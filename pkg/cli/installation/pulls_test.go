@@ -16,7 +16,14 @@ import (
 func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 	t.Parallel()
 	spec := func(image string, secrets ...corev1.LocalObjectReference) corev1.PodSpec {
-		return corev1.PodSpec{ImagePullSecrets: secrets, Containers: []corev1.Container{{Name: "controller", Image: image, Args: []string{"--operator-image=" + image}}}}
+		return corev1.PodSpec{
+			ImagePullSecrets: secrets,
+			Containers: []corev1.Container{{
+				Name:  "controller",
+				Image: image,
+				Args:  []string{"--operator-image=" + image},
+			}},
+		}
 	}
 	secret := corev1.LocalObjectReference{Name: "registry"}
 	d := &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: spec("new", secret)}}}
@@ -27,10 +34,20 @@ func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 	}
 	failing := func(name string, spec corev1.PodSpec) {
 		api.Add(t, &corev1.Pod{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: name, Labels: map[string]string{"app.kubernetes.io/part-of": "kubectl-mssql"}}, Spec: spec,
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "ops",
+				Name:      name,
+				Labels:    map[string]string{"app.kubernetes.io/part-of": "kubectl-mssql"},
+			},
+			Spec: spec,
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
-				{Name: "controller", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "401 Unauthorized"}}},
+				{
+					Name: "controller",
+					State: corev1.ContainerState{
+						Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "401 Unauthorized"},
+					},
+				},
 			}},
 		})
 	}
@@ -49,7 +66,8 @@ func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 		t.Errorf("want only the pod of the present template replaced, got %v", api.Writes())
 	}
 	failing("successor", spec("new", secret))
-	if got := []imagepull.Verdict{see(2 * time.Minute), see(3 * time.Minute)}; got[0] != imagepull.Retrying || got[1] != imagepull.Hopeless {
+	if got := []imagepull.Verdict{see(2 * time.Minute), see(3 * time.Minute)}; got[0] != imagepull.Retrying ||
+		got[1] != imagepull.Hopeless {
 		t.Errorf("a new failure gives %v", got)
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// LacksPullSecret says why the next pod of a group or instance may not start, and what helps: the operator's image needs a pull
-// Secret, the pods of SQL Server pull that image too, and the resource names none. Both texts are empty when all is well.
+// LacksPullSecret says why the next pod of a group or instance may not start, and what helps: the
+// operator's image needs a pull Secret, the pods of SQL Server pull that image too, and the resource
+// names none. Both texts are empty when all is well.
 func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Program) (problem, remedy string) {
 	var name string
 	switch r := resource.(type) {
@@ -32,13 +33,23 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Prog
 	}
 	namespace := resource.GetNamespace()
 	secret := o.ImagePullSecrets[0]
-	return fmt.Sprintf("%s in namespace %s names no pull Secret, but the operator's image needs one, so its next pod may not start", name, namespace),
-		fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s", secret, namespace, imagepull.NameSecret(p, namespace, name, secret))
+	return fmt.Sprintf(
+			"%s in namespace %s names no pull Secret, but the operator's image needs one, "+
+				"so its next pod may not start", name, namespace,
+		),
+		fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s",
+			secret, namespace, imagepull.NameSecret(p, namespace, name, secret))
 }
 
-// WarnOfPullSecrets prints a warning for the groups and instances of an operator that lack a pull Secret. Their running pods
-// do not show the problem.
-func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p cmdline.Program, report *ui.Progress) {
+// WarnOfPullSecrets prints a warning for the groups and instances of an operator that lack a pull Secret. Their running
+// pods do not show the problem.
+func WarnOfPullSecrets(
+	ctx context.Context,
+	c client.Reader,
+	o manifests.Options,
+	p cmdline.Program,
+	report *ui.Progress,
+) {
 	if len(o.ImagePullSecrets) == 0 {
 		return
 	}
@@ -56,7 +67,9 @@ func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options
 		var instances v1alpha1.SQLServerInstanceList
 		for _, list := range []client.ObjectList{&groups, &instances} {
 			if err := c.List(ctx, list, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) {
-				report.Warn("cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err)
+				report.Warn(
+					"cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err,
+				)
 				return
 			}
 		}

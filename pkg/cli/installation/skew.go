@@ -37,8 +37,8 @@ type Skew struct {
 // skewTimeout limits the version check. It is short because the check runs before every verb that writes.
 const skewTimeout = 3 * time.Second
 
-// CompareVersions compares a plugin with an operator. Versions that cannot be parsed count as compatible. upgrade is the
-// command that upgrades the operator.
+// CompareVersions compares a plugin with an operator. Versions that cannot be parsed count as compatible. upgrade is
+// the command that upgrades the operator.
 func CompareVersions(plugin, operator, upgrade string) Skew {
 	p, err := Parse(plugin)
 	if err != nil {
@@ -60,7 +60,11 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 	case p.Major() != o.Major():
 		return Skew{Level: Incompatible, Message: text + ": different major versions", Hint: hint}
 	case apart > 1 || apart < -1:
-		return Skew{Level: Apart, Message: fmt.Sprintf("%s: the %s is more than one minor version behind", text, older), Hint: hint}
+		return Skew{
+			Level:   Apart,
+			Message: fmt.Sprintf("%s: the %s is more than one minor version behind", text, older),
+			Hint:    hint,
+		}
 	}
 	return Skew{Level: Fits, Message: text, Hint: ""}
 }
@@ -79,10 +83,16 @@ func (i Installation) UpgradeCommand(program cmdline.Program) string {
 	return program.Command("upgrade")
 }
 
-// RequireRequestAPI returns an error with exit code 11 if the operator that watches the namespace supports only versions of the
-// request annotation below need. Only a request of a new kind calls it, so that the other verbs work with an older operator. It
-// returns nil if the operator's version cannot be read.
-func RequireRequestAPI(ctx context.Context, c client.Reader, namespace string, program cmdline.Program, need int) error {
+// RequireRequestAPI returns an error with exit code 11 if the operator that watches the namespace supports only
+// versions of the request annotation below need. Only a request of a new kind calls it, so that the other verbs work
+// with an older operator. It returns nil if the operator's version cannot be read.
+func RequireRequestAPI(
+	ctx context.Context,
+	c client.Reader,
+	namespace string,
+	program cmdline.Program,
+	need int,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
 	found, err := Find(ctx, c)
@@ -96,15 +106,16 @@ func requireRequestAPI(found []Installation, namespace string, program cmdline.P
 	for _, i := range found {
 		if i.Watches(namespace) && i.Settings != nil && i.Settings.RequestAPI != 0 && i.Settings.RequestAPI < need {
 			return exit.Errorf(exit.Incompatible, "upgrade the operator: "+i.UpgradeCommand(program),
-				"the operator in namespace %s has version %s, which does not support this request", i.Namespace, i.Version)
+				"the operator in namespace %s has version %s, which does not support this request",
+				i.Namespace, i.Version)
 		}
 	}
 	return nil
 }
 
-// CheckSkew compares the plugin with the operator that watches the current namespace. It warns on standard error if they are
-// more than one minor version apart, and returns an error with exit code 11 if they are incompatible. It ignores failed
-// reads, which the verb itself reports.
+// CheckSkew compares the plugin with the operator that watches the current namespace. It warns on standard error if
+// they are more than one minor version apart, and returns an error with exit code 11 if they are incompatible. It
+// ignores failed reads, which the verb itself reports.
 func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error {
 	ns, _, err := f.Namespace()
 	if err != nil {
@@ -117,7 +128,13 @@ func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) e
 	return checkSkew(ctx, c, ns, f.Program(), s)
 }
 
-func checkSkew(ctx context.Context, c client.Reader, namespace string, program cmdline.Program, s *iostreams.IOStreams) error {
+func checkSkew(
+	ctx context.Context,
+	c client.Reader,
+	namespace string,
+	program cmdline.Program,
+	s *iostreams.IOStreams,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
 	found, err := Find(ctx, c)
@@ -130,9 +147,12 @@ func checkSkew(ctx context.Context, c client.Reader, namespace string, program c
 		}
 		switch v := SkewOf(i, program); v.Level {
 		case Incompatible:
-			return exit.Errorf(exit.Incompatible, v.Hint, "the plugin and operator versions are incompatible: %s (operator in namespace %s)", v.Message, i.Namespace)
+			return exit.Errorf(exit.Incompatible, v.Hint,
+				"the plugin and operator versions are incompatible: %s (operator in namespace %s)",
+				v.Message, i.Namespace)
 		case Apart:
-			fmt.Fprintf(s.ErrOut, "%s %s; %s\n", iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), v.Message, v.Hint)
+			fmt.Fprintf(s.ErrOut, "%s %s; %s\n",
+				iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), v.Message, v.Hint)
 		case Fits:
 		}
 	}

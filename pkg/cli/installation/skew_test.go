@@ -48,14 +48,44 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 		code             exit.Code
 		warning          string
 	}{
-		"it fits":                        {image: manifests.Default().Image, namespace: "sales", prepare: nil, code: exit.OK, warning: ""},
-		"it is far ahead":                {image: "x/kubectl-mssql:0.9.0", namespace: "sales", prepare: nil, code: exit.OK, warning: "more than one minor"},
-		"it is of another major version": {image: "x/kubectl-mssql:2.0.0", namespace: "sales", prepare: nil, code: exit.Incompatible, warning: ""},
-		"that of another namespace":      {image: "x/kubectl-mssql:2.0.0", namespace: "elsewhere", prepare: nil, code: exit.OK, warning: ""},
-		"it may not be seen": {image: "x/kubectl-mssql:2.0.0", namespace: "sales", prepare: func(a *clitest.API) {
-			a.Forbid("list", "deployments")
-			a.Forbid("get", "deployments")
-		}, code: exit.OK, warning: ""},
+		"it fits": {
+			image:     manifests.Default().Image,
+			namespace: "sales",
+			prepare:   nil,
+			code:      exit.OK,
+			warning:   "",
+		},
+		"it is far ahead": {
+			image:     "x/kubectl-mssql:0.9.0",
+			namespace: "sales",
+			prepare:   nil,
+			code:      exit.OK,
+			warning:   "more than one minor",
+		},
+		"it is of another major version": {
+			image:     "x/kubectl-mssql:2.0.0",
+			namespace: "sales",
+			prepare:   nil,
+			code:      exit.Incompatible,
+			warning:   "",
+		},
+		"that of another namespace": {
+			image:     "x/kubectl-mssql:2.0.0",
+			namespace: "elsewhere",
+			prepare:   nil,
+			code:      exit.OK,
+			warning:   "",
+		},
+		"it may not be seen": {
+			image:     "x/kubectl-mssql:2.0.0",
+			namespace: "sales",
+			prepare: func(a *clitest.API) {
+				a.Forbid("list", "deployments")
+				a.Forbid("get", "deployments")
+			},
+			code:    exit.OK,
+			warning: "",
+		},
 	} {
 		a := clitest.Start(t)
 		o := manifests.Default()
@@ -80,7 +110,9 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, _, _, errOut := iostreams.Test()
-		if got := exit.Of(checkSkew(t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s)); got != tc.code {
+		if got := exit.Of(checkSkew(
+			t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s,
+		)); got != tc.code {
 			t.Errorf("%s: exit code %d, want %d", name, got, tc.code)
 		}
 		if text := errOut.String(); (tc.warning == "") != (text == "") || !strings.Contains(text, tc.warning) {
@@ -103,7 +135,11 @@ func TestOnlyANewKindOfRequestNeedsANewOperator(t *testing.T) {
 		{has: manifests.RequestAPI, need: manifests.RequestAPIBackup, refused: false},
 		{has: 0, need: manifests.RequestAPIBackup, refused: false},
 	} {
-		found := []Installation{{Namespace: "system", Version: "0.2.0", Settings: &manifests.Settings{RequestAPI: tc.has}}}
+		found := []Installation{{
+			Namespace: "system",
+			Version:   "0.2.0",
+			Settings:  &manifests.Settings{RequestAPI: tc.has},
+		}}
 		err := requireRequestAPI(found, "data", cmdline.Program{}, tc.need)
 		if (err != nil) != tc.refused || (tc.refused && exit.Of(err) != exit.Incompatible) {
 			t.Errorf("%+v: %v", tc, err)

@@ -18,7 +18,8 @@ import (
 // firstWithVolumes is below every version that knows spec.storage.volumes, including prereleases.
 const firstWithVolumes = "0.3.0-0"
 
-// KeepVolumes refuses an operator that would replace pods with pods that lack their volumes for logs, tempdb and backups.
+// KeepVolumes refuses an operator that would replace pods with pods that lack their volumes for logs,
+// tempdb and backups.
 func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) error {
 	to := manifests.ImageVersion(next.Image)
 	if !isOlder(to, firstWithVolumes) {
@@ -33,7 +34,8 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 	}
 	var users []string
 	add := func(o client.Object, storage *v1alpha1.StorageSpec) {
-		if len(storage.AllVolumes()) > 1 && (len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, o.GetNamespace())) {
+		if len(storage.AllVolumes()) > 1 &&
+			(len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, o.GetNamespace())) {
 			users = append(users, client.ObjectKeyFromObject(o).String())
 		}
 	}
@@ -46,6 +48,8 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 	if len(users) == 0 {
 		return nil
 	}
-	return exit.Errorf(exit.Refused, "use version 0.3.0 or newer, or remove the tempdb and backup volumes first; a log volume cannot be removed",
-		"an operator of version %s would restart servers without the volumes in their spec.storage.volumes: %s", to, humanize.Names(users))
+	return exit.Errorf(exit.Refused,
+		"use version 0.3.0 or newer, or remove the tempdb and backup volumes first; a log volume cannot be removed",
+		"an operator of version %s would restart servers without the volumes in their spec.storage.volumes: %s",
+		to, humanize.Names(users))
 }

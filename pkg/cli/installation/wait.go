@@ -25,9 +25,16 @@ import (
 const asking = 5 * time.Second
 
 // Wait blocks until all controllers of the Deployment's current generation are ready. After a timeout the error has the
-// reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be pulled,
-// Wait returns early with the same exit code.
-func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace string, timeout time.Duration, report *ui.Progress) error {
+// reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be
+// pulled, Wait returns early with the same exit code.
+func Wait(
+	ctx context.Context,
+	c client.Client,
+	f factory.Factory,
+	namespace string,
+	timeout time.Duration,
+	report *ui.Progress,
+) error {
 	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	ticker := f.Clock().NewTicker(500 * time.Millisecond)
@@ -44,10 +51,14 @@ func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace str
 				wanted = *d.Spec.Replicas
 			}
 			st := d.Status
-			if st.ObservedGeneration >= d.Generation && st.UpdatedReplicas == wanted && st.AvailableReplicas == wanted && st.Replicas == wanted {
+			if st.ObservedGeneration >= d.Generation &&
+				st.UpdatedReplicas == wanted &&
+				st.AvailableReplicas == wanted &&
+				st.Replicas == wanted {
 				return nil
 			}
-			last = fmt.Sprintf("%d of %d controllers ready, %d updated", st.AvailableReplicas, wanted, st.UpdatedReplicas)
+			last = fmt.Sprintf("%d of %d controllers ready, %d updated",
+				st.AvailableReplicas, wanted, st.UpdatedReplicas)
 			pods := controllerPods(waiting, c, namespace)
 			switch failure, verdict := images.see(waiting, c, &d, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
@@ -55,7 +66,8 @@ func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace str
 			case imagepull.Retrying:
 				report.Step("waiting for the controllers: %s", failure.Retrying())
 			case imagepull.Fine:
-				report.Step("waiting for the controllers: %s%s", last, brackets(waitingReason(slices.DeleteFunc(pods, failsToPull))))
+				report.Step("waiting for the controllers: %s%s",
+					last, brackets(waitingReason(slices.DeleteFunc(pods, failsToPull))))
 			}
 		case waiting.Err() == nil && !apierrors.IsNotFound(err):
 			report.Step("waiting for the controllers: %v", err)
@@ -63,7 +75,8 @@ func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace str
 		select {
 		case <-waiting.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
-				return exit.Errorf(exit.Interrupted, "run the same command again to continue", "interrupted; the applied manifests are kept")
+				return exit.Errorf(exit.Interrupted, "run the same command again to continue",
+					"interrupted; the applied manifests are kept")
 			}
 			return timedOut(ctx, c, f.Program(), namespace, timeout, last)
 		case <-ticker.C():
@@ -71,7 +84,14 @@ func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace str
 	}
 }
 
-func timedOut(ctx context.Context, c client.Client, program cmdline.Program, namespace string, timeout time.Duration, last string) error {
+func timedOut(
+	ctx context.Context,
+	c client.Client,
+	program cmdline.Program,
+	namespace string,
+	timeout time.Duration,
+	last string,
+) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asking)
 	defer cancel()
 	text := last
@@ -96,7 +116,9 @@ func brackets(s string) string {
 // controllerPods lists the operator's pods. They only explain a wait, so a user who may not list them gets none.
 func controllerPods(ctx context.Context, c client.Client, namespace string) []corev1.Pod {
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
+	if err := c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err != nil {
 		return nil
 	}
 	return pods.Items
@@ -116,7 +138,10 @@ func waitingReason(pods []corev1.Pod) string {
 func PodWaits(p *corev1.Pod) string {
 	for _, list := range [][]corev1.ContainerStatus{p.Status.InitContainerStatuses, p.Status.ContainerStatuses} {
 		for _, cs := range list {
-			if w := cs.State.Waiting; w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing" && w.Reason != "" {
+			if w := cs.State.Waiting; w != nil &&
+				w.Reason != "ContainerCreating" &&
+				w.Reason != "PodInitializing" &&
+				w.Reason != "" {
 				text := w.Reason
 				if w.Message != "" {
 					text += ": " + w.Message
@@ -155,7 +180,9 @@ func lastEvent(ctx context.Context, c client.Client, namespace string) string {
 	if newest == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s on %s %s: %s", newest.Reason, newest.InvolvedObject.Kind, newest.InvolvedObject.Name, newest.Message)
+	return fmt.Sprintf(
+		"%s on %s %s: %s", newest.Reason, newest.InvolvedObject.Kind, newest.InvolvedObject.Name, newest.Message,
+	)
 }
 
 func eventTime(e *corev1.Event) time.Time {

@@ -121,7 +121,8 @@ func Lookup(path string) (Need, bool) {
 func withGate(n Need) Need {
 	if n.Level == Operate {
 		n.Rules = append(slices.Clone(n.Rules),
-			optional(rule("compare the operator's version with the plugin's", apps, "deployments", InCluster, "get", "list")),
+			optional(rule("compare the operator's version with the plugin's",
+				apps, "deployments", InCluster, "get", "list")),
 			optional(rule("read the options of the operator's installation", "", "configmaps", AtOperator, "get")))
 	}
 	return n

@@ -10,298 +10,484 @@ import (
 // and fails when the verb sends what its row does not hold.
 func table() map[string]Need {
 	return map[string]Need{
-		"install":   {Level: Install, Rules: slices.Concat(installRules("create", "patch"), preflight(), olderOperatorRules())},
-		"upgrade":   {Level: Install, Rules: append(slices.Concat(installRules("create", "patch", "list", "delete"), olderOperatorRules()), optional(rule("show events about a controller that does not start", "", "events", AtOperator, "list")), optional(rule("count the instance managers that keep their version", "", "pods", InCluster, "list")))},
+		"install": {
+			Level: Install,
+			Rules: slices.Concat(installRules("create", "patch"), preflight(), olderOperatorRules()),
+		},
+		"upgrade": {
+			Level: Install,
+			Rules: append(
+				slices.Concat(installRules("create", "patch", "list", "delete"), olderOperatorRules()),
+				optional(rule("show events about a controller that does not start", "", "events", AtOperator, "list")),
+				optional(rule("count the instance managers that keep their version", "", "pods", InCluster, "list")),
+			),
+		},
 		"uninstall": {Level: Install, Rules: append(usersOfCRDs(), installRules("list", "delete")...)},
 		"check":     {Level: View, Rules: append(preflight(), checkRules()...)},
 		"report":    {Level: Data, Rules: reportRules()},
-		"version": {Level: View, Rules: []Rule{
-			optional(rule("find operators and their versions", apps, "deployments", InCluster, "get", "list")),
-			optional(rule("read the options of their installation", "", "configmaps", AtOperator, "get")),
-			optional(rule("read the stored versions of the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get")),
-			optional(rule("read the SQL Server build of each group", v1alpha1.Group, groups, InCluster, "list")),
-			optional(rule("read the SQL Server build of each instance", v1alpha1.Group, instances, InCluster, "list")),
-			optional(rule("read the versions of the instance managers", "", "pods", InNamespace, "list")),
-			only(Install, optional(rule("the same in all namespaces", "", "pods", InCluster, "list"))),
-		}},
-		"create ag": {Level: Operate, Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
-			rule("create the group", v1alpha1.Group, groups, InNamespace, "create"),
-			rule("wait until it is healthy", v1alpha1.Group, groups, InNamespace, "get"),
-			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
-		)},
-		"create instance": {Level: Operate, Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
-			rule("create the instance", v1alpha1.Group, instances, InNamespace, "create"),
-			rule("wait until it is running", v1alpha1.Group, instances, InNamespace, "get"),
-			optional(rule("warn of volumes that cannot move", "storage.k8s.io", "storageclasses", InCluster, "list")),
-			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
-		)},
-		"status": {Level: View, Rules: []Rule{
-			readGroup("get", "list"),
-			optional(readInstance("get", "list")),
-			optional(rule("read the age of the pods, and why they are not running", "", "pods", InNamespace, "list")),
-			optional(rule("read which replica accepts writes, and the operation in progress", "coordination.k8s.io", "leases", InNamespace, "get")),
-			optional(rule("read queues, lag and seeding from the instance managers", "", "pods/proxy", InNamespace, "get")),
-			ifProxyFails(),
-			only(Data, overWebSockets()),
-			optional(rule("check where the write Service routes to", "discovery.k8s.io", "endpointslices", InNamespace, "list")),
-			optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
-			optional(rule("detect that the operator does not respond", "coordination.k8s.io", "leases", InCluster, "get")),
-			optional(rule("name the taints that keep pods from nodes", "", "nodes", InCluster, "list")),
-			only(Data, optional(rule("see whether the recovery key is saved; only the metadata of its Secret is read", "", "secrets", InNamespace, "get"))),
-			optional(rule("show the imports and problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
-			optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
-			optional(rule("-v: read how many pods can be evicted", "policy", "poddisruptionbudgets", InNamespace, "get")),
-			optional(rule("-vv: read events", "", "events", InNamespace, "list")),
-		}},
+		"version": {
+			Level: View,
+			Rules: []Rule{
+				optional(rule("find operators and their versions", apps, "deployments", InCluster, "get", "list")),
+				optional(rule("read the options of their installation", "", "configmaps", AtOperator, "get")),
+				optional(rule("read the stored versions of the CRDs",
+					"apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get")),
+				optional(rule("read the SQL Server build of each group", v1alpha1.Group, groups, InCluster, "list")),
+				optional(rule("read the SQL Server build of each instance",
+					v1alpha1.Group, instances, InCluster, "list")),
+				optional(rule("read the versions of the instance managers", "", "pods", InNamespace, "list")),
+				only(Install, optional(rule("the same in all namespaces", "", "pods", InCluster, "list"))),
+			},
+		},
+		"create ag": {
+			Level: Operate,
+			Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
+				rule("create the group", v1alpha1.Group, groups, InNamespace, "create"),
+				rule("wait until it is healthy", v1alpha1.Group, groups, InNamespace, "get"),
+				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
+			),
+		},
+		"create instance": {
+			Level: Operate,
+			Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
+				rule("create the instance", v1alpha1.Group, instances, InNamespace, "create"),
+				rule("wait until it is running", v1alpha1.Group, instances, InNamespace, "get"),
+				optional(rule("warn of volumes that cannot move",
+					"storage.k8s.io", "storageclasses", InCluster, "list")),
+				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
+			),
+		},
+		"status": {
+			Level: View,
+			Rules: []Rule{
+				readGroup("get", "list"),
+				optional(readInstance("get", "list")),
+				optional(rule("read the age of the pods, and why they are not running",
+					"", "pods", InNamespace, "list")),
+				optional(rule("read which replica accepts writes, and the operation in progress",
+					"coordination.k8s.io", "leases", InNamespace, "get")),
+				optional(rule("read queues, lag and seeding from the instance managers",
+					"", "pods/proxy", InNamespace, "get")),
+				ifProxyFails(),
+				only(Data, overWebSockets()),
+				optional(rule("check where the write Service routes to",
+					"discovery.k8s.io", "endpointslices", InNamespace, "list")),
+				optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
+				optional(rule("detect that the operator does not respond",
+					"coordination.k8s.io", "leases", InCluster, "get")),
+				optional(rule("name the taints that keep pods from nodes", "", "nodes", InCluster, "list")),
+				only(Data,
+					optional(rule("see whether the recovery key is saved; only the metadata of its Secret is read",
+						"", "secrets", InNamespace, "get"))),
+				optional(rule("show the imports and problems of databases",
+					v1alpha1.Group, databases, InNamespace, "list")),
+				optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
+				optional(rule("-v: read how many pods can be evicted",
+					"policy", "poddisruptionbudgets", InNamespace, "get")),
+				optional(rule("-vv: read events", "", "events", InNamespace, "list")),
+			},
+		},
 		"dashboard": {Level: View, Rules: dashboardRules()},
-		"list": {Level: View, Rules: []Rule{
-			readGroup("list"),
-			optional(readInstance("list")),
-			optional(rule("show the problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
-			optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
-			optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
-			optional(rule("detect that the operator does not respond", "coordination.k8s.io", "leases", InCluster, "get")),
-		}},
+		"list": {
+			Level: View,
+			Rules: []Rule{
+				readGroup("list"),
+				optional(readInstance("list")),
+				optional(rule("show the problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
+				optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
+				optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
+				optional(rule("detect that the operator does not respond",
+					"coordination.k8s.io", "leases", InCluster, "get")),
+			},
+		},
 		"history": {Level: View, Rules: []Rule{readGroup("get")}},
-		"events": {Level: View, Rules: []Rule{
-			optional(readGroup("get")),
-			rule("read events", "", "events", InNamespace, "list"),
-			optional(rule("find the operator", apps, "deployments", InCluster, "list")),
-			optional(rule("read its events", "", "events", AtOperator, "list")),
-		}},
-		"logs": {Level: View, Rules: []Rule{
-			rule("find the servers", "", "pods", InNamespace, "list"),
-			rule("read their logs", "", "pods/log", InNamespace, "get"),
-			only(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
-			optional(rule("without that, find the operator", apps, "deployments", InCluster, "get", "list")),
-			optional(rule("read the options of its installation", "", "configmaps", AtOperator, "get")),
-			optional(rule("find its pods", "", "pods", AtOperator, "list")),
-			optional(rule("read its log lines about the group", "", "pods/log", AtOperator, "get")),
-		}},
-		"sql": {Level: Data, Rules: []Rule{
-			readGroup("get"),
-			readInstance("get"),
-			rule("read the password of sa; not needed with --login", "", "secrets", InNamespace, "get"),
-			rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
-			overWebSockets(),
-		}},
-		"database list": {Level: View, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("see which databases are declared", v1alpha1.Group, databases, InNamespace, "list"),
-			optional(rule("ask the primary's instance manager which databases it has", "", "pods/proxy", InNamespace, "get")),
-		}},
-		"database add": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("declare the database, and ask that it joins", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
-			only(Install, optional(rule("write the scripts of --init", "", "configmaps", InNamespace, "get", "create", "update"))),
-		}},
-		"database init": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("ask that the scripts run again", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
-			only(Install, optional(rule("write the scripts of --init", "", "configmaps", InNamespace, "get", "create", "update"))),
-		}},
-		"database import": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("declare the database and follow it; remove the object if the import fails", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch", "delete"),
-			only(Install, optional(rule("files: send them to the primary", "", "pods/exec", InNamespace, "get", "create"))),
-			optional(rule("files: ask the primary's instance manager for the plan", "", "pods/proxy", InNamespace, "get")),
-			ifProxyFails(), only(Data, overWebSockets()),
-			optional(rule("--source-url: declare the source of a group", v1alpha1.Group, groups, InNamespace, "patch")),
-			optional(rule("--source-url: declare the source of an instance", v1alpha1.Group, instances, InNamespace, "patch")),
-			only(Data, optional(rule("--source, --certificate-secret: check the Secret, and count the files of the source", "", "secrets", InNamespace, "get"))),
-			only(Data, optional(rule("--source: read the CA certificate of the source", "", "configmaps", InNamespace, "get"))),
-		}},
-		"database cutover": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("request the cutover, and follow it", v1alpha1.Group, databases, InNamespace, "get", "list", "patch"),
-		}},
-		"database cancel": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("delete the object of the import", v1alpha1.Group, databases, InNamespace, "get", "list", "delete"),
-		}},
-		"database drop": {Level: Data, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),
-			rule("read the password of sa", "", "secrets", InNamespace, "get"),
-			rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
-			overWebSockets(),
-		}},
-		"restore": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("ask the primary's instance manager for the plan", "", "pods/proxy", InNamespace, "get"),
-			ifProxyFails(), only(Data, overWebSockets()),
-			only(Data, optional(rule("drop the copies that a dropped database has left: read the password of sa", "", "secrets", InNamespace, "get"))),
-			only(Data, optional(rule("the same: connect to the servers", "", "pods/portforward", InNamespace, "create"))),
-			rule("declare the restored database, and follow it", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
-		}},
-		"login list": {Level: View, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("see which logins are declared", v1alpha1.Group, logins, InNamespace, "list"),
-		}},
-		"login add": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("declare the login", v1alpha1.Group, logins, InNamespace, "get", "list", "create", "patch"),
-			only(Data, optional(rule("check its password for a byte order mark", "", "secrets", InNamespace, "get"))),
-		}},
-		"login import": {Level: Data, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("read the password of sa; not needed with --target-login", "", "secrets", InNamespace, "get"),
-			rule("connect to the servers", "", "pods/portforward", InNamespace, "create"),
-			overWebSockets(),
-		}},
-		"rotate certificates": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("request the rotation", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("request the rotation for an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"rotate encryption": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("ask for a new certificate", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("ask for a new certificate of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"rotate password": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("request the new password", v1alpha1.Group, logins, InNamespace, "get", "list", "patch"),
-			optional(rule("request a new password for the operator's login of a group", v1alpha1.Group, groups, InNamespace, "patch")),
-			optional(rule("request a new password for the operator's login of an instance", v1alpha1.Group, instances, InNamespace, "patch")),
-		}},
-		"backup configure": {Level: Operate, Rules: append([]Rule{
-			readGroup("get"),
-			rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-			optional(rule("follow the first backups", "", "pods/proxy", InNamespace, "get")),
-			ifProxyFails(), only(Data, overWebSockets()),
-		}, backupStoreRules()...)},
-		"backup create": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("request the backup", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("request the backup of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"backup release": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("request the release", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("request the release on an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"backup test": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("request the restore test", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("request the restore test of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"backup list": {Level: View, Rules: []Rule{
-			rule("read the group; with --store, no permission is needed", v1alpha1.Group, groups, InNamespace, "get"),
-			optional(readInstance("get")),
-			rule("ask an instance manager what the store has", "", "pods/proxy", InNamespace, "get"),
-			ifProxyFails(), only(Data, overWebSockets()),
-		}},
-		"backup key": {Level: Data, Rules: []Rule{
-			readGroup("get"),
-			optional(readInstance("get")),
-			rule("read the recovery key", "", "secrets", InNamespace, "get"),
-			only(Install, optional(rule("--saved: annotate its Secret", "", "secrets", InNamespace, "patch"))),
-		}},
-		"backup delete": {Level: View, Rules: []Rule{
-			optional(rule("check that no group writes to the archive", v1alpha1.Group, groups, InCluster, "list")),
-			optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
-		}},
+		"events": {
+			Level: View,
+			Rules: []Rule{
+				optional(readGroup("get")),
+				rule("read events", "", "events", InNamespace, "list"),
+				optional(rule("find the operator", apps, "deployments", InCluster, "list")),
+				optional(rule("read its events", "", "events", AtOperator, "list")),
+			},
+		},
+		"logs": {
+			Level: View,
+			Rules: []Rule{
+				rule("find the servers", "", "pods", InNamespace, "list"),
+				rule("read their logs", "", "pods/log", InNamespace, "get"),
+				only(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
+				optional(rule("without that, find the operator", apps, "deployments", InCluster, "get", "list")),
+				optional(rule("read the options of its installation", "", "configmaps", AtOperator, "get")),
+				optional(rule("find its pods", "", "pods", AtOperator, "list")),
+				optional(rule("read its log lines about the group", "", "pods/log", AtOperator, "get")),
+			},
+		},
+		"sql": {
+			Level: Data,
+			Rules: []Rule{
+				readGroup("get"),
+				readInstance("get"),
+				rule("read the password of sa; not needed with --login", "", "secrets", InNamespace, "get"),
+				rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
+				overWebSockets(),
+			},
+		},
+		"database list": {
+			Level: View,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("see which databases are declared", v1alpha1.Group, databases, InNamespace, "list"),
+				optional(rule("ask the primary's instance manager which databases it has",
+					"", "pods/proxy", InNamespace, "get")),
+			},
+		},
+		"database add": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("declare the database, and ask that it joins",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
+				only(Install, optional(rule("write the scripts of --init",
+					"", "configmaps", InNamespace, "get", "create", "update"))),
+			},
+		},
+		"database init": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("ask that the scripts run again",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
+				only(Install, optional(rule("write the scripts of --init",
+					"", "configmaps", InNamespace, "get", "create", "update"))),
+			},
+		},
+		"database import": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("declare the database and follow it; remove the object if the import fails",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch", "delete"),
+				only(Install,
+					optional(rule("files: send them to the primary", "", "pods/exec", InNamespace, "get", "create"))),
+				optional(rule("files: ask the primary's instance manager for the plan",
+					"", "pods/proxy", InNamespace, "get")),
+				ifProxyFails(), only(Data, overWebSockets()),
+				optional(rule("--source-url: declare the source of a group",
+					v1alpha1.Group, groups, InNamespace, "patch")),
+				optional(rule("--source-url: declare the source of an instance",
+					v1alpha1.Group, instances, InNamespace, "patch")),
+				only(Data, optional(rule(
+					"--source, --certificate-secret: check the Secret, and count the files of the source",
+					"", "secrets", InNamespace, "get",
+				))),
+				only(Data, optional(rule("--source: read the CA certificate of the source",
+					"", "configmaps", InNamespace, "get"))),
+			},
+		},
+		"database cutover": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("request the cutover, and follow it",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "patch"),
+			},
+		},
+		"database cancel": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("delete the object of the import",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "delete"),
+			},
+		},
+		"database drop": {
+			Level: Data,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),
+				rule("read the password of sa", "", "secrets", InNamespace, "get"),
+				rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
+				overWebSockets(),
+			},
+		},
+		"restore": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("ask the primary's instance manager for the plan", "", "pods/proxy", InNamespace, "get"),
+				ifProxyFails(), only(Data, overWebSockets()),
+				only(Data, optional(rule("drop the copies that a dropped database has left: read the password of sa",
+					"", "secrets", InNamespace, "get"))),
+				only(Data,
+					optional(rule("the same: connect to the servers", "", "pods/portforward", InNamespace, "create"))),
+				rule("declare the restored database, and follow it",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
+			},
+		},
+		"login list": {
+			Level: View,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("see which logins are declared", v1alpha1.Group, logins, InNamespace, "list"),
+			},
+		},
+		"login add": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("declare the login", v1alpha1.Group, logins, InNamespace, "get", "list", "create", "patch"),
+				only(Data,
+					optional(rule("check its password for a byte order mark", "", "secrets", InNamespace, "get"))),
+			},
+		},
+		"login import": {
+			Level: Data,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("read the password of sa; not needed with --target-login", "", "secrets", InNamespace, "get"),
+				rule("connect to the servers", "", "pods/portforward", InNamespace, "create"),
+				overWebSockets(),
+			},
+		},
+		"rotate certificates": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("request the rotation", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("request the rotation for an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"rotate encryption": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("ask for a new certificate", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("ask for a new certificate of an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"rotate password": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("request the new password", v1alpha1.Group, logins, InNamespace, "get", "list", "patch"),
+				optional(rule("request a new password for the operator's login of a group",
+					v1alpha1.Group, groups, InNamespace, "patch")),
+				optional(rule("request a new password for the operator's login of an instance",
+					v1alpha1.Group, instances, InNamespace, "patch")),
+			},
+		},
+		"backup configure": {
+			Level: Operate,
+			Rules: append([]Rule{
+				readGroup("get"),
+				rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+				optional(rule("follow the first backups", "", "pods/proxy", InNamespace, "get")),
+				ifProxyFails(), only(Data, overWebSockets()),
+			}, backupStoreRules()...),
+		},
+		"backup create": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("request the backup", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("request the backup of an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"backup release": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("request the release", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("request the release on an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"backup test": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("request the restore test", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("request the restore test of an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"backup list": {
+			Level: View,
+			Rules: []Rule{
+				rule("read the group; with --store, no permission is needed",
+					v1alpha1.Group, groups, InNamespace, "get"),
+				optional(readInstance("get")),
+				rule("ask an instance manager what the store has", "", "pods/proxy", InNamespace, "get"),
+				ifProxyFails(), only(Data, overWebSockets()),
+			},
+		},
+		"backup key": {
+			Level: Data,
+			Rules: []Rule{
+				readGroup("get"),
+				optional(readInstance("get")),
+				rule("read the recovery key", "", "secrets", InNamespace, "get"),
+				only(Install, optional(rule("--saved: annotate its Secret", "", "secrets", InNamespace, "patch"))),
+			},
+		},
+		"backup delete": {
+			Level: View,
+			Rules: []Rule{
+				optional(rule("check that no group writes to the archive", v1alpha1.Group, groups, InCluster, "list")),
+				optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
+			},
+		},
 		"connection-string": {Level: Data, Rules: connectRules()},
 		"port-forward":      {Level: Data, Rules: connectRules()},
-		"failover": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(), runningBackups(), ifProxyFails(),
-			rule("request the failover", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("--direct: check whether an operator is active; --dry-run: detect an old status", "coordination.k8s.io", "leases", InCluster, "get")),
-			optional(rule("--dry-run: detect that the primary does not respond", "coordination.k8s.io", "leases", InNamespace, "get")),
-			only(Data, optional(rule("--direct: update the group's Lease", "coordination.k8s.io", "leases", InNamespace, "get", "create", "update"))),
-			only(Data, optional(rule("--direct: read the operator's login and CA", "", "secrets", InNamespace, "get"))),
-			only(Data, optional(rule("--direct: read and label the pods", "", "pods", InNamespace, "get", "patch"))),
-			only(Data, optional(rule("--direct: read the PVCs", "", "persistentvolumeclaims", InNamespace, "get"))),
-			only(Data, optional(rule("--direct: read the nodes", "", "nodes", InCluster, "list"))),
-			only(Data, optional(rule("--direct: connect to servers and instance managers", "", "pods/portforward", InNamespace, "create"))),
-			only(Data, overWebSockets()),
-			only(Data, optional(rule("--direct: record the failover", v1alpha1.Group, groups+"/status", InNamespace, "patch"))),
-		}},
-		"restart": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("request the restart", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("restart an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
-		}},
-		"cancel": {Level: Operate, Rules: []Rule{
-			readGroup("get", "list"),
-			optional(rule("cancel a restore or an import", v1alpha1.Group, databases, InNamespace, "get", "list", "patch", "delete")),
-			rule("cancel a request of a group", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("cancel a request of an instance", v1alpha1.Group, instances, InNamespace, "get", "list", "patch")),
-		}},
-		"cutover": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("request the cutover; with --source-context, also close the source", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("the same for an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-			optional(rule("find the source's operator", apps, "deployments", InCluster, "list")),
-			optional(rule("check that the source's operator is active", "coordination.k8s.io", "leases", InCluster, "get")),
-			optional(rule("read what the source's last backups wait for", "", "pods/proxy", InNamespace, "get")),
-			ifProxyFails(), only(Data, overWebSockets()),
-		}},
-		"reopen": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("reopen the group", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("reopen an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
-		"fence on": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("fence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("fence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-			optional(rule("check that an operator is active, which switches over first", "coordination.k8s.io", "leases", InCluster, "get")),
-		}},
-		"fence off": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			rule("unfence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("unfence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-		}},
+		"failover": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(), runningBackups(), ifProxyFails(),
+				rule("request the failover", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("--direct: check whether an operator is active; --dry-run: detect an old status",
+					"coordination.k8s.io", "leases", InCluster, "get")),
+				optional(rule("--dry-run: detect that the primary does not respond",
+					"coordination.k8s.io", "leases", InNamespace, "get")),
+				only(Data, optional(rule("--direct: update the group's Lease",
+					"coordination.k8s.io", "leases", InNamespace, "get", "create", "update"))),
+				only(Data,
+					optional(rule("--direct: read the operator's login and CA", "", "secrets", InNamespace, "get"))),
+				only(Data,
+					optional(rule("--direct: read and label the pods", "", "pods", InNamespace, "get", "patch"))),
+				only(Data, optional(rule("--direct: read the PVCs", "", "persistentvolumeclaims", InNamespace, "get"))),
+				only(Data, optional(rule("--direct: read the nodes", "", "nodes", InCluster, "list"))),
+				only(Data, optional(rule("--direct: connect to servers and instance managers",
+					"", "pods/portforward", InNamespace, "create"))),
+				only(Data, overWebSockets()),
+				only(Data, optional(rule("--direct: record the failover",
+					v1alpha1.Group, groups+"/status", InNamespace, "patch"))),
+			},
+		},
+		"restart": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				rule("request the restart", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("restart an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
+			},
+		},
+		"cancel": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get", "list"),
+				optional(rule("cancel a restore or an import",
+					v1alpha1.Group, databases, InNamespace, "get", "list", "patch", "delete")),
+				rule("cancel a request of a group", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("cancel a request of an instance",
+					v1alpha1.Group, instances, InNamespace, "get", "list", "patch")),
+			},
+		},
+		"cutover": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("request the cutover; with --source-context, also close the source",
+					v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("the same for an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+				optional(rule("find the source's operator", apps, "deployments", InCluster, "list")),
+				optional(rule("check that the source's operator is active",
+					"coordination.k8s.io", "leases", InCluster, "get")),
+				optional(rule("read what the source's last backups wait for", "", "pods/proxy", InNamespace, "get")),
+				ifProxyFails(), only(Data, overWebSockets()),
+			},
+		},
+		"reopen": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("reopen the group", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("reopen an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
+		"fence on": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				rule("fence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("fence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+				optional(rule("check that an operator is active, which switches over first",
+					"coordination.k8s.io", "leases", InCluster, "get")),
+			},
+		},
+		"fence off": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				rule("unfence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("unfence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
 		"pause":           {Level: Operate, Rules: pauseRules("pause")},
 		"resume":          {Level: Operate, Rules: pauseRules("resume")},
 		"maintenance on":  {Level: Operate, Rules: pauseRules("pause")},
 		"maintenance off": {Level: Operate, Rules: pauseRules("resume")},
-		"fence list":      {Level: View, Rules: []Rule{readGroup("get", "list"), optional(readInstance("get", "list"))}},
-		"scale": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("change the replicas in the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
-			optional(rule("find volumes that were kept from a removal", "", "persistentvolumeclaims", InNamespace, "list")),
-		}},
-		"reinit": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(),
-			rule("fence the replica and unfence it", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(readInstance("get")),
-			optional(rule("name its backups that are not in the store yet", "", "pods/proxy", InNamespace, "get")),
-			ifProxyFails(), only(Data, overWebSockets()),
-			only(Data, rule("delete its PVC", "", "persistentvolumeclaims", InNamespace, "list", "delete")),
-			only(Data, rule("delete its pod", "", "pods", InNamespace, "get", "delete")),
-		}},
-		"resize": {Level: Operate, Rules: []Rule{
-			readGroup("get"),
-			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
-			optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
-			optional(rule("plan from the real sizes of the volumes", "", "persistentvolumeclaims", InNamespace, "list")),
-			optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
-			optional(rule("check whether the volumes can be expanded", "storage.k8s.io", "storageclasses", InCluster, "get", "list")),
-		}},
+		"fence list": {
+			Level: View,
+			Rules: []Rule{readGroup("get", "list"), optional(readInstance("get", "list"))},
+		},
+		"scale": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				rule("change the replicas in the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
+				optional(rule("find volumes that were kept from a removal",
+					"", "persistentvolumeclaims", InNamespace, "list")),
+			},
+		},
+		"reinit": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(),
+				rule("fence the replica and unfence it", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(readInstance("get")),
+				optional(rule("name its backups that are not in the store yet", "", "pods/proxy", InNamespace, "get")),
+				ifProxyFails(), only(Data, overWebSockets()),
+				only(Data, rule("delete its PVC", "", "persistentvolumeclaims", InNamespace, "list", "delete")),
+				only(Data, rule("delete its pod", "", "pods", InNamespace, "get", "delete")),
+			},
+		},
+		"resize": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+				optional(rule("plan from the real sizes of the volumes",
+					"", "persistentvolumeclaims", InNamespace, "list")),
+				optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
+				optional(rule("check whether the volumes can be expanded",
+					"storage.k8s.io", "storageclasses", InCluster, "get", "list")),
+			},
+		},
 		"completion": {Level: View, None: "none: it works without a cluster"},
 		"help":       {Level: View, None: "none: it works without a cluster"},
 		"explain":    {Level: View, None: "none: it works without a cluster"},
@@ -332,11 +518,13 @@ func pauseRules(what string) []Rule {
 
 // ifProxyFails follows a rule for pods/proxy.
 func ifProxyFails() Rule {
-	return only(Data, optional(rule("the same, if the API server's proxy cannot reach the pods", "", "pods/portforward", InNamespace, "create")))
+	return only(Data, optional(rule("the same, if the API server's proxy cannot reach the pods",
+		"", "pods/portforward", InNamespace, "create")))
 }
 
 func runningDatabases() Rule {
-	return optional(rule("name running restores, imports and init scripts", v1alpha1.Group, databases, InNamespace, "list"))
+	return optional(rule("name running restores, imports and init scripts",
+		v1alpha1.Group, databases, InNamespace, "list"))
 }
 
 func runningBackups() Rule {
@@ -346,16 +534,22 @@ func runningBackups() Rule {
 // backupStoreRules are for finding mistakes in the flags of a backup policy.
 func backupStoreRules() []Rule {
 	return []Rule{
-		only(Data, optional(rule("--backup-secret: check that it has the keys; with encryption: see whether the recovery key is saved", "", "secrets", InNamespace, "get"))),
-		only(Data, optional(rule("--backup-ca-configmap: check that it has a certificate", "", "configmaps", InNamespace, "get"))),
+		only(Data, optional(rule(
+			"--backup-secret: check that it has the keys; with encryption: see whether the recovery key is saved",
+			"", "secrets", InNamespace, "get",
+		))),
+		only(Data, optional(rule("--backup-ca-configmap: check that it has a certificate",
+			"", "configmaps", InNamespace, "get"))),
 	}
 }
 
 // restoreFromRules are for the flags with which a new server is restored.
 func restoreFromRules() []Rule {
 	return []Rule{
-		only(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan", "", "secrets", InNamespace, "get"))),
-		only(Install, optional(rule("--recovery-key-file: store the key", "", "secrets", InNamespace, "get", "create"))),
+		only(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan",
+			"", "secrets", InNamespace, "get"))),
+		only(Install,
+			optional(rule("--recovery-key-file: store the key", "", "secrets", InNamespace, "get", "create"))),
 	}
 }
 
@@ -388,24 +582,30 @@ func installRules(writes ...string) []Rule {
 		rule(what+" the quota that allows the operator's priority class", "", "resourcequotas", InCluster, verbs...),
 		rule(what+" the priority class of restore tests", "scheduling.k8s.io", "priorityclasses", InCluster, verbs...),
 		rule(what+" the operator's disruption budget", "policy", "poddisruptionbudgets", InCluster, verbs...),
-		optional(rule(what+" the operator's network policy, with --network-policy", "networking.k8s.io", "networkpolicies", InCluster, verbs...)),
-		optional(rule(what+" the PodMonitors, with --monitoring", "monitoring.coreos.com", "podmonitors", InCluster, verbs...)),
-		optional(rule(what+" the alerts, with --monitoring", "monitoring.coreos.com", "prometheusrules", InCluster, verbs...)),
+		optional(rule(what+" the operator's network policy, with --network-policy",
+			"networking.k8s.io", "networkpolicies", InCluster, verbs...)),
+		optional(rule(what+" the PodMonitors, with --monitoring",
+			"monitoring.coreos.com", "podmonitors", InCluster, verbs...)),
+		optional(rule(what+" the alerts, with --monitoring",
+			"monitoring.coreos.com", "prometheusrules", InCluster, verbs...)),
 	}
 	if removes {
 		return all
 	}
 	return append([]Rule{rule("apply the operator's namespace", "", "namespaces", InCluster, "get", "create", "patch")},
 		append(all, optional(rule("show why a controller does not start", "", "pods", InCluster, "list")),
-			optional(rule("name groups that lack a pull Secret for the operator's image", v1alpha1.Group, groups, InCluster, "list")),
+			optional(rule("name groups that lack a pull Secret for the operator's image",
+				v1alpha1.Group, groups, InCluster, "list")),
 			optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
-			optional(rule("replace a controller that could not pull its image earlier", "", "pods", InCluster, "delete")))...)
+			optional(rule("replace a controller that could not pull its image earlier",
+				"", "pods", InCluster, "delete")))...)
 }
 
 // preflight is what check --pre, and install before it begins, look at.
 func preflight() []Rule {
 	return []Rule{
-		rule("check your permissions; every user is allowed to", "authorization.k8s.io", "selfsubjectaccessreviews", InCluster, "create"),
+		rule("check your permissions; every user is allowed to",
+			"authorization.k8s.io", "selfsubjectaccessreviews", InCluster, "create"),
 		optional(rule("find nodes that can run SQL Server", "", "nodes", InCluster, "list")),
 		optional(rule("compare the nodes' clocks", "coordination.k8s.io", "leases", InCluster, "list")),
 		optional(rule("find a StorageClass for the volumes", "storage.k8s.io", "storageclasses", InCluster, "list")),
@@ -421,27 +621,35 @@ func checkRules() []Rule {
 	return []Rule{
 		optional(rule("read the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get")),
 		optional(rule("read the options of the installation", "", "configmaps", AtOperator, "get")),
-		optional(rule("compare the operator's permissions with those that it needs", rbac, "clusterroles", InCluster, "get")),
+		optional(rule("compare the operator's permissions with those that it needs",
+			rbac, "clusterroles", InCluster, "get")),
 		optional(rule("the same for its Roles", rbac, "roles", InCluster, "get")),
 		optional(rule("list groups", v1alpha1.Group, groups, InNamespace, "list")),
 		optional(rule("list instances", v1alpha1.Group, instances, InNamespace, "list")),
 		optional(rule("read the problems of declared databases", v1alpha1.Group, databases, InNamespace, "list")),
 		optional(rule("read the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
-		optional(rule("read the Lease of the group and the leader Lease", "coordination.k8s.io", "leases", InNamespace, "get")),
+		optional(rule("read the Lease of the group and the leader Lease",
+			"coordination.k8s.io", "leases", InNamespace, "get")),
 		optional(rule("read the pods", "", "pods", InNamespace, "list")),
 		optional(rule("read the volumes", "", "persistentvolumeclaims", InNamespace, "list")),
 		optional(rule("check whether they can be expanded", "storage.k8s.io", "storageclasses", InCluster, "get")),
 		optional(rule("read the disruption budget", "policy", "poddisruptionbudgets", InNamespace, "list")),
-		optional(rule("check whether the operator's alerts are installed", "monitoring.coreos.com", "prometheusrules", InCluster, "get")),
-		optional(rule("have each server look up its account in Active Directory", "", "pods/proxy", InNamespace, "get")),
+		optional(rule("check whether the operator's alerts are installed",
+			"monitoring.coreos.com", "prometheusrules", InCluster, "get")),
+		optional(rule("have each server look up its account in Active Directory",
+			"", "pods/proxy", InNamespace, "get")),
 		ifProxyFails(),
-		only(Data, optional(rule("read when certificates expire and whether the recovery key is saved; nothing else of a Secret is used", "", "secrets", InNamespace, "get"))),
+		only(Data, optional(rule(
+			"read when certificates expire and whether the recovery key is saved; nothing else of a Secret is used",
+			"", "secrets", InNamespace, "get",
+		))),
 	}
 }
 
 // overWebSockets is what a port-forward needs besides create where SPDY cannot pass.
 func overWebSockets() Rule {
-	return optional(rule("connect over WebSockets, where a gateway does not let SPDY pass", "", "pods/portforward", InNamespace, "get"))
+	return optional(rule("connect over WebSockets, where a gateway does not let SPDY pass",
+		"", "pods/portforward", InNamespace, "get"))
 }
 
 // reportRules: nothing but the resource itself is a must; what may not be read is a line
@@ -498,7 +706,8 @@ func usersOfCRDs() []Rule {
 // olderOperatorRules are needed only for an image older than 0.3.0.
 func olderOperatorRules() []Rule {
 	return []Rule{
-		optional(rule("before an operator older than 0.3.0: find groups with volumes that it does not know", v1alpha1.Group, groups, InCluster, "list")),
+		optional(rule("before an operator older than 0.3.0: find groups with volumes that it does not know",
+			v1alpha1.Group, groups, InCluster, "list")),
 		optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
 	}
 }

@@ -1,4 +1,5 @@
-// Package rolechanges builds the history of an availability group, for the verb history and the dashboard. It prints nothing.
+// Package rolechanges builds the history of an availability group, for the verb history and the
+// dashboard. It prints nothing.
 package rolechanges
 
 import (
@@ -65,8 +66,13 @@ type Step struct {
 // Build derives the document. It is pure.
 func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 	d := Document{
-		APIVersion: cmdline.APIVersion, Kind: "AvailabilityGroupHistory", Namespace: g.Namespace, Name: g.Name,
-		Primary: g.Status.PrimaryReplica, Items: []Change{}, Outages: []Outage{},
+		APIVersion: cmdline.APIVersion,
+		Kind:       "AvailabilityGroupHistory",
+		Namespace:  g.Namespace,
+		Name:       g.Name,
+		Primary:    g.Status.PrimaryReplica,
+		Items:      []Change{},
+		Outages:    []Outage{},
 	}
 	for _, o := range g.Status.Outages {
 		x := Outage{Started: o.StartedAt.UTC(), Cause: o.Cause}
@@ -79,8 +85,18 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 	}
 	for _, h := range g.Status.History {
 		x := Change{
-			Kind: h.Kind, Result: h.Result, From: h.From, To: h.To, By: by(h.Cause), Cause: h.Cause, RequestID: h.RequestID, Epoch: h.Epoch,
-			Started: humanize.Instant(h.StartedAt.Time), Completed: humanize.Instant(h.CompletedAt.Time), Loss: "none", Steps: []Step{},
+			Kind:      h.Kind,
+			Result:    h.Result,
+			From:      h.From,
+			To:        h.To,
+			By:        by(h.Cause),
+			Cause:     h.Cause,
+			RequestID: h.RequestID,
+			Epoch:     h.Epoch,
+			Started:   humanize.Instant(h.StartedAt.Time),
+			Completed: humanize.Instant(h.CompletedAt.Time),
+			Loss:      "none",
+			Steps:     []Step{},
 		}
 		if x.Kind == ag.ChangeForced {
 			x.Loss = "accepted"

@@ -18,8 +18,15 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 		advice.For("prod", "sales").ForceFailover("sales-2"): {"sales-2"},
 		"bring back sales-0": nil,
 	} {
-		d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonAuthorityLost, Refusals: []Refusal{{Message: message}},
-			Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "no quorum"}, {Name: "sales-2", Ready: true, Refusal: "no quorum"}}}
+		d := &Document{
+			Phase:         string(v1alpha1.PhaseBlocked),
+			BlockedReason: ag.ReasonAuthorityLost,
+			Refusals:      []Refusal{{Message: message}},
+			Replicas: []ReplicaRow{
+				{Name: "sales-1", Ready: true, Refusal: "no quorum"},
+				{Name: "sales-2", Ready: true, Refusal: "no quorum"},
+			},
+		}
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "sales"
 		d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
@@ -38,7 +45,11 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 
 func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 	t.Parallel()
-	d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonPromotionRefused, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}}}
+	d := &Document{
+		Phase:         string(v1alpha1.PhaseBlocked),
+		BlockedReason: ag.ReasonPromotionRefused,
+		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}},
+	}
 	d.advice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
 	if len(d.Advice) != 1 || !strings.HasPrefix(d.Advice[0].Commands[0], "kubectl mssql logs") {
 		t.Errorf("got %+v, want only the log", d.Advice)
@@ -47,7 +58,11 @@ func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 
 func TestStatus_OffersNoDataLossWhileThePrimaryMayRestart(t *testing.T) {
 	t.Parallel()
-	d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonCrashLoopDelay, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true}}}
+	d := &Document{
+		Phase:         string(v1alpha1.PhaseBlocked),
+		BlockedReason: ag.ReasonCrashLoopDelay,
+		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true}},
+	}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "sales"
 	d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})

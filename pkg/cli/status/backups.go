@@ -39,8 +39,16 @@ type backupFacts struct {
 func (d *Document) backups(in Input) {
 	g := in.Group
 	f := backupFacts{
-		name: g.Name, policy: g.Spec.Backup, recorded: g.Status.Backup, tests: g.Status.RestoreTest, conditions: g.Status.Conditions,
-		outdated: d.byServers(in), primary: d.Primary, reports: in.Reports, keySaved: in.RecoveryKeySaved, self: in.Self,
+		name:       g.Name,
+		policy:     g.Spec.Backup,
+		recorded:   g.Status.Backup,
+		tests:      g.Status.RestoreTest,
+		conditions: g.Status.Conditions,
+		outdated:   d.byServers(in),
+		primary:    d.Primary,
+		reports:    in.Reports,
+		keySaved:   in.RecoveryKeySaved,
+		self:       in.Self,
 	}
 	if r, answered := in.Reports[f.primary]; answered && r.Role != ag.RolePrimary {
 		f.primary = "" // its summary does not cover the group's databases
@@ -57,17 +65,29 @@ func (d *Document) backups(in Input) {
 func (d *InstanceDocument) backups(in InstanceInput) {
 	i := in.Instance
 	d.Backups = backupFacts{
-		name: i.Name, policy: i.Spec.Backup, recorded: i.Status.Backup, tests: i.Status.RestoreTest, conditions: i.Status.Conditions,
-		outdated: d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
-		replicas: []string{i.ReplicaName()}, primary: i.ReplicaName(), reports: in.Reports, keySaved: in.RecoveryKeySaved, self: in.Self,
+		name:       i.Name,
+		policy:     i.Spec.Backup,
+		recorded:   i.Status.Backup,
+		tests:      i.Status.RestoreTest,
+		conditions: i.Status.Conditions,
+		outdated:   d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
+		replicas:   []string{i.ReplicaName()},
+		primary:    i.ReplicaName(),
+		reports:    in.Reports,
+		keySaved:   in.RecoveryKeySaved,
+		self:       in.Self,
 	}.build()
 	d.Problems = append(d.Problems, d.Backups.asProblems(in.Self)...)
 }
 
 func (f backupFacts) build() Backups {
 	b := Backups{
-		Mode: f.policy.Effective().Mode, RecoveryKeySaved: f.keySaved, RestoreTest: f.tests,
-		Running: []BackupProgress{}, Problems: []BackupProblem{}, NotChecked: []string{},
+		Mode:             f.policy.Effective().Mode,
+		RecoveryKeySaved: f.keySaved,
+		RestoreTest:      f.tests,
+		Running:          []BackupProgress{},
+		Problems:         []BackupProblem{},
+		NotChecked:       []string{},
 	}
 	if f.recorded != nil {
 		b.Archive = f.recorded.Archive
@@ -106,12 +126,27 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 	if b.From == nil || s.From.After(*b.From) {
 		b.From = humanize.Instant(s.From)
 	}
-	b.Until, b.LastFull, b.NextTry = earlier(b.Until, s.Until), earlier(b.LastFull, s.LastFull), earlier(b.NextTry, s.NextTry)
+	b.Until, b.LastFull, b.NextTry = earlier(b.Until, s.Until), earlier(b.LastFull, s.LastFull),
+		earlier(b.NextTry, s.NextTry)
 	if r := s.Running; r != nil {
-		b.Running = append(b.Running, BackupProgress{Replica: replica, Database: r.Database, Step: r.Step, Percent: r.Percent})
+		b.Running = append(b.Running, BackupProgress{
+			Replica:  replica,
+			Database: r.Database,
+			Step:     r.Step,
+			Percent:  r.Percent,
+		})
 	}
 	for _, p := range s.Problems {
-		x := BackupProblem{Severity: p.Severity, Reason: p.Reason, Database: p.Database, Message: p.Message, Remedy: p.Remedy, Since: humanize.Instant(p.Since), LogPercent: nil, LogFullAt: humanize.Instant(p.LogFullAt)}
+		x := BackupProblem{
+			Severity:   p.Severity,
+			Reason:     p.Reason,
+			Database:   p.Database,
+			Message:    p.Message,
+			Remedy:     p.Remedy,
+			Since:      humanize.Instant(p.Since),
+			LogPercent: nil,
+			LogFullAt:  humanize.Instant(p.LogFullAt),
+		}
 		if p.LogPercent > 0 {
 			x.LogPercent = &p.LogPercent
 		}
@@ -121,7 +156,9 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 
 // add keeps one of the problems that several replicas report, with the worst severity.
 func (b *Backups) add(p BackupProblem) {
-	switch i := slices.IndexFunc(b.Problems, func(x BackupProblem) bool { return x.Database == p.Database && x.Message == p.Message }); {
+	switch i := slices.IndexFunc(b.Problems, func(x BackupProblem) bool {
+		return x.Database == p.Database && x.Message == p.Message
+	}); {
 	case i < 0:
 		b.Problems = append(b.Problems, p)
 	case rank(p.Severity) < rank(b.Problems[i].Severity):
@@ -171,8 +208,10 @@ func (f backupFacts) confirm(b *Backups) {
 
 func (f backupFacts) olderManager(replica string) BackupProblem {
 	p := BackupProblem{
-		Severity: backup.SeverityNote, Reason: v1alpha1.ReasonManagerTooOld, Remedy: f.self.Command("restart", f.name),
-		Message: "backups stop after a failover to " + replica + ": it runs an older instance manager",
+		Severity: backup.SeverityNote,
+		Reason:   v1alpha1.ReasonManagerTooOld,
+		Remedy:   f.self.Command("restart", f.name),
+		Message:  "backups stop after a failover to " + replica + ": it runs an older instance manager",
 	}
 	if replica == f.primary {
 		p.Severity = backup.SeverityFailing
@@ -219,7 +258,8 @@ func rank(s backup.Severity) int {
 	}
 }
 
-// addRecorded adds what the condition BackupsHealthy says, unless the instance managers have reported a problem themselves.
+// addRecorded adds what the condition BackupsHealthy says, unless the instance managers have reported a
+// problem themselves.
 // Only the operator knows of some problems, and a user may not be allowed to ask the instance managers.
 func (f backupFacts) addRecorded(b *Backups) {
 	c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
@@ -280,12 +320,21 @@ func (b Backups) asProblems(self cmdline.Program) []Problem {
 	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
 		reason = worst.Reason
 	}
-	return []Problem{{Code: reasons.Code(reason), Reason: reason, Message: worst.Message, Fix: []string{self.Name + " explain " + reason}, Topic: ""}}
+	return []Problem{{
+		Code:    reasons.Code(reason),
+		Reason:  reason,
+		Message: worst.Message,
+		Fix:     []string{self.Name + " explain " + reason},
+		Topic:   "",
+	}}
 }
 
 // OfBackups reports whether the problem repeats the worst one of the backups.
 func (p Problem) OfBackups() bool {
-	return slices.Contains([]string{v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict, v1alpha1.ReasonRestoreUnproven}, p.Reason)
+	return slices.Contains([]string{
+		v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict,
+		v1alpha1.ReasonRestoreUnproven,
+	}, p.Reason)
 }
 
 // still returns a copy without the values that change with every backup.

@@ -11,7 +11,8 @@ import (
 type BackupState string
 
 const (
-	// BackupsHealthy means that the responsible instance managers have compared their databases with the store, and all is there.
+	// BackupsHealthy means that the responsible instance managers have compared their databases with the
+	// store, and all is there.
 	BackupsHealthy BackupState = "Healthy"
 	// BackupsWaiting means that a database has no first full backup in the store yet.
 	BackupsWaiting BackupState = "Waiting"
@@ -27,8 +28,8 @@ const (
 type Backups struct {
 	Mode  v1alpha1.BackupMode `json:"mode"`
 	State BackupState         `json:"state"`
-	// Message says why no instance manager has confirmed the backups, and is empty if one has. With the mode External, it is
-	// what the backup history of the servers shows.
+	// Message says why no instance manager has confirmed the backups, and is empty if one has. With the mode External,
+	// it is what the backup history of the servers shows.
 	Message string `json:"message"`
 	Store   string `json:"store"`
 	Archive string `json:"archive"`
@@ -63,7 +64,8 @@ type BackupProgress struct {
 	Percent  int    `json:"percent"`
 }
 
-// BackupProblem is one thing that is wrong with the backups. Its members are those of [backup.Problem], and are always present.
+// BackupProblem is one thing that is wrong with the backups. Its members are those of [backup.Problem],
+// and are always present.
 type BackupProblem struct {
 	Severity   backup.Severity `json:"severity"`
 	Reason     string          `json:"reason"`

@@ -50,7 +50,8 @@ type Input struct {
 	Reports map[string]managerapi.Report
 	// Lease is nil if the Lease does not exist or could not be read.
 	Lease *LeaseFacts
-	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints could not be read.
+	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints
+	// could not be read.
 	WritesLeadTo []string
 	LeadsKnown   bool
 	// Operator is nil if no operator was found or its Deployment could not be read.
@@ -74,8 +75,8 @@ type Input struct {
 // unattended reports whether it is known that no operator is running.
 func (in Input) unattended() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
-// behind reports whether the operator has not processed the current spec yet. It is false before the operator has processed
-// any spec, which the phase Pending shows.
+// behind reports whether the operator has not processed the current spec yet. It is false before the operator has
+// processed any spec, which the phase Pending shows.
 func behind(observed, generation int64) bool { return observed > 0 && observed < generation }
 
 // Build derives the status document of a group from its input. It is pure.
@@ -184,7 +185,14 @@ func conditions(list []metav1.Condition) []Condition {
 	out := []Condition{}
 	for _, c := range list {
 		since := humanize.Instant(c.LastTransitionTime.Time)
-		out = append(out, Condition{Type: c.Type, Status: string(c.Status), Reason: c.Reason, Code: reasons.Code(c.Reason), Message: c.Message, Since: since})
+		out = append(out, Condition{
+			Type:    c.Type,
+			Status:  string(c.Status),
+			Reason:  c.Reason,
+			Code:    reasons.Code(c.Reason),
+			Message: c.Message,
+			Since:   since,
+		})
 	}
 	return out
 }
@@ -213,9 +221,14 @@ func (d *Document) primary(in Input) {
 // Kind returns the display name of a kind of role change, or the kind itself if it is unknown.
 func Kind(kind string) string {
 	words := map[string]string{
-		ag.ChangePlanned: "planned switchover", "switchover": "planned switchover", ag.ChangeAutomatic: "automatic failover",
-		"failover": "automatic failover", ag.ChangeForced: "forced failover", ag.ChangeBootstrap: "first primary",
-		ag.ChangeManual: "manual failover", "handover": "switchover before a pod stopped",
+		ag.ChangePlanned:   "planned switchover",
+		"switchover":       "planned switchover",
+		ag.ChangeAutomatic: "automatic failover",
+		"failover":         "automatic failover",
+		ag.ChangeForced:    "forced failover",
+		ag.ChangeBootstrap: "first primary",
+		ag.ChangeManual:    "manual failover",
+		"handover":         "switchover before a pod stopped",
 	}
 	if w := words[kind]; w != "" {
 		return w
@@ -353,7 +366,9 @@ func (d *Document) verdict(in Input) {
 			return
 		}
 		d.ExitCode = 9
-		if d.Phase == PhaseUnattended || d.Phase == PhaseUnknown || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
+		if d.Phase == PhaseUnattended ||
+			d.Phase == PhaseUnknown ||
+			(d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
 			d.Level = LevelBad
 		}
 	}

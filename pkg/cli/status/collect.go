@@ -45,8 +45,8 @@ type Source interface {
 	Program() cmdline.Program
 }
 
-// Collector reads a group or an instance and its related objects. Only the resource itself is required. Any other source
-// that cannot be read becomes an entry in the document's errors, or is left out.
+// Collector reads a group or an instance and its related objects. Only the resource itself is required. Any other
+// source that cannot be read becomes an entry in the document's errors, or is left out.
 type Collector struct {
 	Client    client.Client
 	Asker     cluster.Asker
@@ -155,7 +155,11 @@ func (a *around) note(u Unseen) {
 // notSeen describes a failed read. If a permission is missing, it names the verb and the resource.
 func notSeen(source, verb, resource, namespace string, err error) Unseen {
 	if apierrors.IsForbidden(err) {
-		return Unseen{Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace), Source: source}
+		return Unseen{
+			Code:    reasons.Code("Forbidden"),
+			Message: fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace),
+			Source:  source,
+		}
 	}
 	return Unseen{Code: reasons.Code("NotMeasured"), Message: fmt.Sprintf("%s: %s", source, Brief(err)), Source: source}
 }
@@ -218,17 +222,39 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	now := c.Source.Clock().Now()
 	if instance != nil {
 		d := BuildInstance(InstanceInput{
-			Instance: instance, Pods: podFacts(a.pods), PodsRead: a.podsRead, Reports: reports, Operator: a.operator, Now: now,
-			Plugin: version.Get().Version, Self: c.Self, Errors: a.unseen, Events: a.events, Taints: taints, RecoveryKeySaved: a.keySaved, Declared: a.declared, Logins: a.logins,
+			Instance:         instance,
+			Pods:             podFacts(a.pods),
+			PodsRead:         a.podsRead,
+			Reports:          reports,
+			Operator:         a.operator,
+			Now:              now,
+			Plugin:           version.Get().Version,
+			Self:             c.Self,
+			Errors:           a.unseen,
+			Events:           a.events,
+			Taints:           taints,
+			RecoveryKeySaved: a.keySaved,
+			Declared:         a.declared,
+			Logins:           a.logins,
 		})
 		d.Imports = importsInto(name, a.declared)
 		d.Running = runningOn(instance, a.declared, reports)
 		return Seen{Instance: &d}, nil
 	}
 	in := Input{
-		Group: group, Reports: reports, Operator: a.operator, Now: now,
-		Plugin: version.Get().Version, Self: c.Self, Errors: a.unseen, Budget: a.budget, Events: a.events, Taints: taints,
-		RecoveryKeySaved: a.keySaved, Declared: a.declared, Logins: a.logins,
+		Group:            group,
+		Reports:          reports,
+		Operator:         a.operator,
+		Now:              now,
+		Plugin:           version.Get().Version,
+		Self:             c.Self,
+		Errors:           a.unseen,
+		Budget:           a.budget,
+		Events:           a.events,
+		Taints:           taints,
+		RecoveryKeySaved: a.keySaved,
+		Declared:         a.declared,
+		Logins:           a.logins,
 	}
 	if a.podsRead {
 		in.Pods = podFacts(a.pods)
@@ -258,7 +284,10 @@ func hasFailed(answer cluster.Answer) bool {
 }
 
 // Resource returns the group of that name or, if there is none, the instance.
-func (c *Collector) Resource(ctx context.Context, name string) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {
+func (c *Collector) Resource(
+	ctx context.Context,
+	name string,
+) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {
 	key := client.ObjectKey{Namespace: c.Namespace, Name: name}
 	var g v1alpha1.SQLServerAvailabilityGroup
 	err := c.Client.Get(ctx, key, &g)
@@ -266,7 +295,8 @@ func (c *Collector) Resource(ctx context.Context, name string) (*v1alpha1.SQLSer
 	case err == nil:
 		return &g, nil, nil
 	case meta.IsNoMatchError(err):
-		return nil, nil, exit.Errorf(exit.NotFound, c.Self.In("").Install(), "the operator is not installed in this cluster")
+		return nil, nil, exit.Errorf(exit.NotFound, c.Self.In("").Install(),
+			"the operator is not installed in this cluster")
 	case !apierrors.IsNotFound(err):
 		return nil, nil, fmt.Errorf("read the availability group %s: %w", name, err)
 	}
@@ -284,7 +314,10 @@ func (c *Collector) Resource(ctx context.Context, name string) (*v1alpha1.SQLSer
 
 func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 	var pods corev1.PodList
-	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})
+	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance:  name,
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+	})
 	if err != nil {
 		a.miss("pods", "list", "pods", c.Namespace, err)
 		return
@@ -297,7 +330,9 @@ func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 // failure is reported. An older operator lacks their definitions, and then there are none.
 func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bool, a *around) {
 	list := func(source string, objects client.ObjectList) {
-		if err := c.Client.List(ctx, objects, c.scope(all)...); err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
+		if err := c.Client.List(ctx, objects, c.scope(all)...); err != nil &&
+			!meta.IsNoMatchError(err) &&
+			!apierrors.IsNotFound(err) {
 			a.note(c.notListed(source, all, err))
 		}
 	}
@@ -330,8 +365,13 @@ func (c *Collector) readBudget(ctx context.Context, name string, a *around) {
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &b)
 	switch {
 	case err == nil:
-		a.budget = &Budget{Name: b.Name, Allowed: b.Status.DisruptionsAllowed, Healthy: b.Status.CurrentHealthy, Wanted: b.Status.DesiredHealthy,
-			Held: b.Annotations[v1alpha1.AnnotationEvictionsHeld]}
+		a.budget = &Budget{
+			Name:    b.Name,
+			Allowed: b.Status.DisruptionsAllowed,
+			Healthy: b.Status.CurrentHealthy,
+			Wanted:  b.Status.DesiredHealthy,
+			Held:    b.Annotations[v1alpha1.AnnotationEvictionsHeld],
+		}
 	case !apierrors.IsNotFound(err): // a group of one, and an instance, have none
 		a.miss("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
 	}
@@ -356,7 +396,9 @@ func (c *Collector) readRecoveryKey(ctx context.Context, name string, a *around)
 // readSlices reads the EndpointSlices of the Services. A failure is not reported.
 func (c *Collector) readSlices(ctx context.Context, name string, a *around) {
 	var list discoveryv1.EndpointSliceList
-	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: name}); err == nil {
+	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance: name,
+	}); err == nil {
 		a.slices = list.Items
 	}
 }
@@ -370,7 +412,9 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 		}
 		known = true
 		for _, e := range s.Endpoints {
-			if (e.Conditions.Ready == nil || *e.Conditions.Ready) && e.TargetRef != nil && !slices.Contains(pods, e.TargetRef.Name) {
+			if (e.Conditions.Ready == nil || *e.Conditions.Ready) &&
+				e.TargetRef != nil &&
+				!slices.Contains(pods, e.TargetRef.Name) {
 				pods = append(pods, e.TargetRef.Name)
 			}
 		}
@@ -382,7 +426,9 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 // readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
 func (c *Collector) readOperator(ctx context.Context, a *around) {
 	var list appsv1.DeploymentList
-	if err := c.Client.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
+	if err := c.Client.List(ctx, &list, client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err != nil {
 		return
 	}
 	for _, d := range list.Items {
@@ -410,8 +456,8 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	}
 }
 
-// reports returns the reports that arrived and records the failures. A missing permission is recorded once, not for each
-// replica.
+// reports returns the reports that arrived and records the failures. A missing permission is recorded
+// once, not for each replica.
 func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a *around) map[string]managerapi.Report {
 	out := map[string]managerapi.Report{}
 	forbidden := false
@@ -421,17 +467,28 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 		case errors.Is(x.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case x.Err != nil:
-			a.unseen = append(a.unseen, Unseen{Code: reasons.Code("NotMeasured"), Message: pod + ": " + Brief(x.Err), Source: "manager/" + pod})
+			a.unseen = append(a.unseen, Unseen{
+				Code:    reasons.Code("NotMeasured"),
+				Message: pod + ": " + Brief(x.Err),
+				Source:  "manager/" + pod,
+			})
 		default:
 			out[pod] = x.Report
 			if x.Report.MeasureProblem != "" && x.Report.Role != "" {
-				a.unseen = append(a.unseen, Unseen{Code: reasons.Code("NotMeasured"), Message: pod + ": " + x.Report.MeasureProblem, Source: "manager/" + pod})
+				a.unseen = append(a.unseen, Unseen{
+					Code:    reasons.Code("NotMeasured"),
+					Message: pod + ": " + x.Report.MeasureProblem,
+					Source:  "manager/" + pod,
+				})
 			}
 		}
 	}
 	if forbidden {
 		a.unseen = append(a.unseen, Unseen{
-			Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s", cluster.ErrManagersForbidden, c.Namespace), Source: "managers",
+			Code: reasons.Code("Forbidden"),
+			Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s",
+				cluster.ErrManagersForbidden, c.Namespace),
+			Source: "managers",
 		})
 	}
 	return out
@@ -468,7 +525,8 @@ func waiting(p *corev1.Pod) string {
 		case s.State.Waiting != nil && s.State.Waiting.Reason != "" && s.State.Waiting.Reason != "PodInitializing":
 			return strings.TrimSuffix(s.State.Waiting.Reason+": "+s.State.Waiting.Message, ": ")
 		case s.State.Terminated != nil && s.State.Terminated.ExitCode != 0:
-			return fmt.Sprintf("container exited: %s, exit code %d", cmp.Or(s.State.Terminated.Reason, "Error"), s.State.Terminated.ExitCode)
+			return fmt.Sprintf("container exited: %s, exit code %d",
+				cmp.Or(s.State.Terminated.Reason, "Error"), s.State.Terminated.ExitCode)
 		}
 	}
 	if p.DeletionTimestamp != nil {

@@ -13,9 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// ofRoles are the conditions that a role change overturns. While the status is out of date, the servers' reports replace them.
+// ofRoles are the conditions that a role change overturns. While the status is out of date, the servers'
+// reports replace them.
 var ofRoles = []string{
-	v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionPrimaryCutOff,
+	v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionFailoverReady,
+	v1alpha1.ConditionPrimaryCutOff,
 	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
@@ -30,19 +32,29 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 		if reasons.Code(known) == "" {
 			known = cmp.Or(x.Fallback, known)
 		}
-		p := Problem{Code: reasons.Code(known), Reason: known, Message: x.Message, Fix: []string{self.Name + " explain " + known}, Topic: x.Topic}
+		p := Problem{
+			Code:    reasons.Code(known),
+			Reason:  known,
+			Message: x.Message,
+			Fix:     []string{self.Name + " explain " + known},
+			Topic:   x.Topic,
+		}
 		switch {
 		case x.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
 		case x.Condition == v1alpha1.ConditionLogsBackedUp:
-			p.Fix = append(p.Fix, self.Command("resize", name, "--"+v.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE"))
+			p.Fix = append(p.Fix, self.Command(
+				"resize", name, "--"+v.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE",
+			))
 		case x.Condition == v1alpha1.ConditionStoragePressure:
 			storageHint(self, &p)
 		case x.Condition == v1alpha1.ConditionConfigured:
 			p.Message, p.Fix = taints.say(self, x.Message, []string{})
 		case x.Condition == v1alpha1.ConditionDatabasesJoined && v.Group != nil:
 			p.Fix = append([]string{}, Input{Group: v.Group, Self: self}.addDatabases()...)
-		case x.Condition == v1alpha1.ConditionFailoverReady, x.Condition == v1alpha1.ConditionFailoverBlocked && x.Reason != v1alpha1.ReasonVolumeLost: // which leaves no candidate
+		// which leaves no candidate
+		case x.Condition == v1alpha1.ConditionFailoverReady,
+			x.Condition == v1alpha1.ConditionFailoverBlocked && x.Reason != v1alpha1.ReasonVolumeLost:
 			p.Fix = []string{self.Command("failover", name, "--dry-run")}
 		case x.Reason == v1alpha1.ReasonDatabaseUnusable, x.Reason == v1alpha1.ReasonDatabaseRecovering:
 			p.Fix = slices.Insert(p.Fix, 0, self.Command("logs", name, "--errorlog"))
@@ -52,20 +64,33 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 	return all
 }
 
-// withDeclared adds a problem for each database and login of a server that is degraded or whose master key is not ready, unless the
-// server itself reports that reason.
-func withDeclared(own []Problem, v server.View, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin, self cmdline.Program) []Problem {
+// withDeclared adds a problem for each database and login of a server that is degraded or whose master key is not
+// ready, unless the server itself reports that reason.
+func withDeclared(
+	own []Problem,
+	v server.View,
+	databases []v1alpha1.SQLServerDatabase,
+	logins []v1alpha1.SQLServerLogin,
+	self cmdline.Program,
+) []Problem {
 	all := own
 	add := func(namespace string, d v1alpha1.Declaration) {
 		if namespace != v.Meta().Namespace || d.Server != v.Meta().Name {
 			return
 		}
 		for _, c := range *d.Conditions {
-			bad := (c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue) || (c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse)
+			bad := (c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue) ||
+				(c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse)
 			// Each login has its own Secret, so the server's problem with that reason is another one.
 			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
 			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {
-				all = append(all, Problem{Code: reasons.Code(c.Reason), Reason: c.Reason, Message: topic + ": " + c.Message, Fix: []string{self.Name + " explain " + c.Reason}, Topic: topic})
+				all = append(all, Problem{
+					Code:    reasons.Code(c.Reason),
+					Reason:  c.Reason,
+					Message: topic + ": " + c.Message,
+					Fix:     []string{self.Name + " explain " + c.Reason},
+					Topic:   topic,
+				})
 			}
 		}
 	}
@@ -82,11 +107,12 @@ func hasReason(problems []Problem, reason string) bool {
 	return slices.ContainsFunc(problems, func(p Problem) bool { return p.Reason == reason })
 }
 
-// databaseVerdict turns a good verdict into a warning while a database has failed, is recovering or may be without its master key, and
-// returns the words for that.
+// databaseVerdict turns a good verdict into a warning while a database has failed, is recovering or may be without its
+// master key, and returns the words for that.
 func databaseVerdict(v server.View, reason *string, level *Level, exitCode *int) (words string) {
 	var why string
-	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync); {
+	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions,
+		v1alpha1.ConditionEncryptionKeysInSync); {
 	case len(all) > 0 && all[0].Reason != v1alpha1.ReasonDatabaseOffline:
 		words, why = all[0].Name+" is "+all[0].State, all[0].Message()
 	case keys != nil && keys.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databases lists the database copies and counts the databases that are synchronized on every data replica. It prefers the
-// primary's report, which covers all copies. Without that report it uses the group's status, which lists only the copies
-// that are behind; an unreachable replica then counts as not synchronized.
+// databases lists the database copies and counts the databases that are synchronized on every data replica. It prefers
+// the primary's report, which covers all copies. Without that report it uses the group's status, which lists only the
+// copies that are behind; an unreachable replica then counts as not synchronized.
 func (d *Document) databases(in Input) {
 	names := map[string]bool{}
 	d.Contained = in.Group.Spec.Contained
@@ -30,7 +30,11 @@ func (d *Document) databases(in Input) {
 			for _, db := range r.Databases {
 				names[db.Name] = true
 				d.Databases = append(d.Databases, Database{
-					Name: db.Name, Replica: r.Name, State: db.State, Sync: db.SynchronizationState, Message: db.Message,
+					Name:    db.Name,
+					Replica: r.Name,
+					State:   db.State,
+					Sync:    db.SynchronizationState,
+					Message: db.Message,
 				})
 			}
 		}
@@ -52,9 +56,14 @@ func (d *Document) databases(in Input) {
 
 func databaseOf(in Input, c managerapi.Copy) Database {
 	db := Database{
-		Name: c.Database, Replica: c.Replica, State: c.State, Sync: string(c.Sync),
-		SendQueue: c.SendQueue, RedoQueue: c.RedoQueue, Lag: c.LagSeconds,
-		InStep: !c.Suspended && inStep(string(c.Sync), modeOf(in, c.Replica)),
+		Name:      c.Database,
+		Replica:   c.Replica,
+		State:     c.State,
+		Sync:      string(c.Sync),
+		SendQueue: c.SendQueue,
+		RedoQueue: c.RedoQueue,
+		Lag:       c.LagSeconds,
+		InStep:    !c.Suspended && inStep(string(c.Sync), modeOf(in, c.Replica)),
 	}
 	if c.Suspended {
 		db.Message = "suspended: " + c.SuspendReason
@@ -90,11 +99,15 @@ func (d *Document) everywhere(in Input, name string) bool {
 		replica := in.Group.ReplicaName(i)
 		ok := false
 		if measured {
-			ok = slices.ContainsFunc(d.Databases, func(x Database) bool { return x.Name == name && x.Replica == replica && x.InStep })
+			ok = slices.ContainsFunc(d.Databases, func(x Database) bool {
+				return x.Name == name && x.Replica == replica && x.InStep
+			})
 			// The report can be seconds older than the operator's list of the copies that are behind.
-			ok = ok && (in.unattended() || !slices.ContainsFunc(status[replica].Databases, func(x v1alpha1.ReplicaDatabaseStatus) bool {
-				return x.Name == name && (x.Suspended || !inStep(x.SynchronizationState, spec.AvailabilityMode))
-			}))
+			ok = ok &&
+				(in.unattended() ||
+					!slices.ContainsFunc(status[replica].Databases, func(x v1alpha1.ReplicaDatabaseStatus) bool {
+						return x.Name == name && (x.Suspended || !inStep(x.SynchronizationState, spec.AvailabilityMode))
+					}))
 		} else {
 			ok = !in.unattended() && databaseInStep(status[replica], name)
 		}
@@ -140,7 +153,10 @@ func (d *Document) seeding(in Input) {
 			default:
 				going = true
 			}
-			if h := historyOf(p, c); h != nil && h.StartedAt != nil && x.State != "done" && (s.Started == nil || h.StartedAt.Before(*s.Started)) {
+			if h := historyOf(p, c); h != nil &&
+				h.StartedAt != nil &&
+				x.State != "done" &&
+				(s.Started == nil || h.StartedAt.Before(*s.Started)) {
 				s.Started = humanize.Instant(*h.StartedAt)
 			}
 			if x.LeftSeconds != nil && (s.LeftSeconds == nil || *x.LeftSeconds > *s.LeftSeconds) {
@@ -154,7 +170,8 @@ func (d *Document) seeding(in Input) {
 		d.Seeding = append(d.Seeding, s)
 		switch row.State {
 		case "seeding", "not synchronizing", "initializing",
-			"connected", "synchronizing", "synchronized": // these states cover only the databases that the replica already has
+			// these states cover only the databases that the replica already has
+			"connected", "synchronizing", "synchronized":
 			row.State = "seeding " + fraction(s.Done, s.Total)
 		}
 	}
@@ -211,7 +228,8 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 		x.State = "behind"
 	case h.CompletedAt != nil && h.State == "FAILED":
 		x.State = "failed"
-	case h.CompletedAt != nil, h.State == "CHECK_IF_SEEDING_NEEDED" && h.Failure == "": // a failover leaves the second state behind
+	// a failover leaves the second state behind
+	case h.CompletedAt != nil, h.State == "CHECK_IF_SEEDING_NEEDED" && h.Failure == "":
 		x.State = "behind"
 	case h.TransferredBytes != nil:
 		x.State = "copying"
@@ -233,7 +251,8 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 // mostCommands is the maximum number of commands that one problem suggests.
 const mostCommands = 3
 
-// addDatabases returns the commands that add the databases that are outside the group, which a failover would leave behind.
+// addDatabases returns the commands that add the databases that are outside the group, which a failover
+// would leave behind.
 func (in Input) addDatabases() []string {
 	var out []string
 	for _, x := range in.Group.Status.OutsideDatabases {

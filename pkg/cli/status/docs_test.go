@@ -13,7 +13,19 @@ func TestTheReferenceNamesEveryKeyOfTheDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, v := range []any{Document{}, ReplicaRow{}, Operation{}, Lease{}, Waiting{}, Finding{}, Unseen{}, Backups{}, BackupProblem{}, Volume{}, Encryption{}} {
+	for _, v := range []any{
+		Document{},
+		ReplicaRow{},
+		Operation{},
+		Lease{},
+		Waiting{},
+		Finding{},
+		Unseen{},
+		Backups{},
+		BackupProblem{},
+		Volume{},
+		Encryption{},
+	} {
 		typ := reflect.TypeOf(v)
 		for i := range typ.NumField() {
 			key, _, _ := strings.Cut(typ.Field(i).Tag.Get("json"), ",")

@@ -41,8 +41,8 @@ type Document struct {
 	Doubt *Doubt `json:"doubt"`
 	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryUp bool
-	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted and the
-	// primary does not respond.
+	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted
+	// and the primary does not respond.
 	WritesKnown bool `json:"writesKnown"`
 	// Writable reports whether clients can write now; false if that is unknown.
 	Writable          bool         `json:"writable"`
@@ -113,7 +113,8 @@ type Document struct {
 	FullVolume string `json:"fullVolume,omitempty"`
 	// Encryption is absent unless the spec declares some.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without spec.activeDirectory.
+	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
 	// KeyVersionZero names the pods whose 0 is the version of a keytab.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
@@ -171,16 +172,17 @@ type ReplicaRow struct {
 	DisplayName string `json:"displayName"`
 	Role        string `json:"role"`
 	Mode        string `json:"mode"`
-	// State is a short description, with progress or age where that matters: synchronized, seeding 2/4, lost 31s, FENCED 3h.
+	// State is a short description, with progress or age where that matters: synchronized, seeding 2/4,
+	// lost 31s, FENCED 3h.
 	State string `json:"state"`
-	// IfPromoted is the data loss to expect from a promotion: "no loss", "loses ~42s", "may lose", "never", "fencing", "fenced",
-	// "-" or "?".
+	// IfPromoted is the data loss to expect from a promotion: "no loss", "loses ~42s", "may lose", "never", "fencing",
+	// "fenced", "-" or "?".
 	IfPromoted string `json:"ifPromoted"`
 	SendQueue  *int64 `json:"sendQueueBytes"`
 	RedoQueue  *int64 `json:"redoQueueBytes"`
 	Lag        *int64 `json:"lagSeconds"`
-	// NotApplicable is true if the replica has no queues and no lag to measure, like a primary or a witness. If it is false, a
-	// null SendQueue, RedoQueue or Lag means that the value was not measured.
+	// NotApplicable is true if the replica has no queues and no lag to measure, like a primary or a witness. If it is
+	// false, a null SendQueue, RedoQueue or Lag means that the value was not measured.
 	NotApplicable bool `json:"notApplicable"`
 	// MeasuredAgo is the age of SendQueue, RedoQueue and Lag, in seconds.
 	MeasuredAgo *float64   `json:"measuredAgoSeconds"`
@@ -194,7 +196,8 @@ type ReplicaRow struct {
 	Outdated    bool       `json:"outdated"`
 	// Waiting is why the pod does not run, as the scheduler or the kubelet reports it.
 	Waiting string `json:"waiting"`
-	// Refusal is why the replica cannot be promoted. ForceRefusal is why it cannot be promoted even if data loss is accepted.
+	// Refusal is why the replica cannot be promoted. ForceRefusal is why it cannot be promoted even if
+	// data loss is accepted.
 	Refusal      string `json:"refusal"`
 	ForceRefusal string `json:"forceRefusal"`
 	Message      string `json:"message"`
@@ -212,8 +215,8 @@ type Operator struct {
 	Version   string `json:"version"`
 	Ready     int32  `json:"ready"`
 	Replicas  int32  `json:"replicas"`
-	// Silent is the number of seconds since the leader Lease was renewed, by the API server's clock. It is null if that is
-	// unknown.
+	// Silent is the number of seconds since the leader Lease was renewed, by the API server's clock. It
+	// is null if that is unknown.
 	Silent *float64 `json:"silentSeconds"`
 
 	// Leader is the leader Lease as it was read. It is not part of the document.
@@ -247,8 +250,8 @@ type Step struct {
 // Waiting is what the operator waits for before its next step.
 type Waiting struct {
 	For string `json:"for"`
-	// Until is the end of the wait, by the operator's clock. LeftSeconds compares it with this machine's clock. Both are null if
-	// the wait has no fixed end.
+	// Until is the end of the wait, by the operator's clock. LeftSeconds compares it with this machine's clock. Both
+	// are null if the wait has no fixed end.
 	Until       *time.Time `json:"until"`
 	LeftSeconds *float64   `json:"leftSeconds"`
 }
@@ -256,7 +259,8 @@ type Waiting struct {
 // Finding is an observation of the operator that explains why it acts or does not act.
 type Finding struct {
 	Replica string `json:"replica"`
-	// Rule is the safety rule behind the finding, and Code is its code for explain. Both are empty if the finding names no rule.
+	// Rule is the safety rule behind the finding, and Code is its code for explain. Both are empty if the
+	// finding names no rule.
 	Rule    string `json:"rule"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
@@ -404,7 +408,8 @@ type InstanceDocument struct {
 	FullVolume string `json:"fullVolume,omitempty"`
 	// Encryption is absent unless the spec declares some.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without spec.activeDirectory.
+	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
 	// KeyVersionZero names the pods whose 0 is the version of a keytab.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
@@ -436,15 +441,27 @@ const (
 // newDocument returns a document whose lists are empty instead of null.
 func newDocument() Document {
 	return Document{
-		APIVersion: cmdline.APIVersion, Kind: KindGroup, Recoveries: []Recovery{},
-		Replicas: []ReplicaRow{}, Seeding: []Seeding{}, Databases: []Database{}, UndeclaredDatabases: []string{}, Refusals: []Refusal{}, Advice: []Advice{},
-		Findings: []Finding{}, Problems: []Problem{}, Conditions: []Condition{}, Errors: []Unseen{},
-		Settings: map[string]string{}, Events: []cluster.Event{}, SharedNodes: []SharedNode{},
+		APIVersion:          cmdline.APIVersion,
+		Kind:                KindGroup,
+		Recoveries:          []Recovery{},
+		Replicas:            []ReplicaRow{},
+		Seeding:             []Seeding{},
+		Databases:           []Database{},
+		UndeclaredDatabases: []string{},
+		Refusals:            []Refusal{},
+		Advice:              []Advice{},
+		Findings:            []Finding{},
+		Problems:            []Problem{},
+		Conditions:          []Condition{},
+		Errors:              []Unseen{},
+		Settings:            map[string]string{},
+		Events:              []cluster.Event{},
+		SharedNodes:         []SharedNode{},
 	}
 }
 
-// primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the holder
-// of the Lease. Only a primary's report covers the other replicas.
+// primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the
+// holder of the Lease. Only a primary's report covers the other replicas.
 func primaryReport(answers map[string]managerapi.Report) *managerapi.Report {
 	var found *managerapi.Report
 	for _, r := range answers {

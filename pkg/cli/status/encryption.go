@@ -32,8 +32,14 @@ func EncryptionOf(v server.View, outdated bool) *Encryption {
 	if !v.ServerSpec().Encrypts() {
 		return nil
 	}
-	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{Message: "the operator has not reported on it, or is older and encrypts nothing"})
-	e := &Encryption{State: EncryptionUnknown, Message: c.Message, Certificate: cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate}
+	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{
+		Message: "the operator has not reported on it, or is older and encrypts nothing",
+	})
+	e := &Encryption{
+		State:       EncryptionUnknown,
+		Message:     c.Message,
+		Certificate: cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate,
+	}
 	switch {
 	case c.Status == metav1.ConditionFalse && c.Reason == v1alpha1.ReasonEncrypting:
 		e.State = Encrypting

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Fingerprint returns a text that changes when the state does. It leaves out queue sizes, ages and other numbers that change
-// all the time, so that a watch can skip a result that shows nothing new.
+// Fingerprint returns a text that changes when the state does. It leaves out queue sizes, ages and other numbers that
+// change all the time, so that a watch can skip a result that shows nothing new.
 func (s Seen) Fingerprint() string {
 	if i := s.Instance; i != nil {
 		i := *i

@@ -20,7 +20,10 @@ func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alp
 	if len(r.Volumes) > 0 {
 		return ""
 	}
-	for _, v := range append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{})}}, others...) {
+	for _, v := range append([]v1alpha1.NamedVolumeStatus{{
+		Name:         v1alpha1.VolumeData,
+		VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{}),
+	}}, others...) {
 		if ptr.Deref(v.UsedPercent, 0) == 100 && v.Name != v1alpha1.VolumeBackup {
 			return string(v.Name) + " volume 100% full"
 		}
@@ -28,10 +31,12 @@ func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alp
 	return ""
 }
 
-// WritesMayFail is the verdict on the writes of a server with a full volume. They succeed only while the files have room inside.
+// WritesMayFail is the verdict on the writes of a server with a full volume. They succeed only while the
+// files have room inside.
 func WritesMayFail(fullVolume string) string { return "writes may fail: " + fullVolume }
 
-// full withdraws the verdict that writes work if a volume of the primary is full. The condition Available does not cover that.
+// full withdraws the verdict that writes work if a volume of the primary is full. The condition Available
+// does not cover that.
 func (d *Document) full(in Input) {
 	for _, s := range in.Group.Status.ReplicaStatuses {
 		if d.Writable && s.Name == d.Primary {

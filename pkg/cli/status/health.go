@@ -17,8 +17,8 @@ func (d *Document) health(in Input) {
 	}
 }
 
-// HealthText describes the primary's health check in one line. While the check is on, it is "" for a result that is clean or
-// has yet to come, unless always is set.
+// HealthText describes the primary's health check in one line. While the check is on, it is "" for a result that is
+// clean or has yet to come, unless always is set.
 func (d *Document) HealthText(now time.Time, always bool) string {
 	h := d.PrimaryHealth
 	off := d.HealthCheck == v1alpha1.HealthCheckDisabled

@@ -16,12 +16,30 @@ func TestHealthText(t *testing.T) {
 		check  v1alpha1.HealthCheck
 		health v1alpha1.PrimaryHealthStatus
 	}{
-		"":                                   {check: "", health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean}},
-		"warning for 20m: resource":          {check: "", health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthWarning, Component: "resource"}},
-		"unknown for 20m · failed checks: 1": {check: "", health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthUnknown, Failures: 1}},
-		"clean for 20m · healthCheck is Disabled: failed checks cause no failover": {check: v1alpha1.HealthCheckDisabled, health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean, Disabled: true}},
-		"clean for 20m · healthCheck is Disabled, but demo-0 has not applied that": {check: v1alpha1.HealthCheckDisabled, health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean}},
-		"clean for 20m · healthCheck is Enabled, but demo-0 has not applied that":  {check: "", health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean, Disabled: true}},
+		"": {
+			check:  "",
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean},
+		},
+		"warning for 20m: resource": {
+			check:  "",
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthWarning, Component: "resource"},
+		},
+		"unknown for 20m · failed checks: 1": {
+			check:  "",
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthUnknown, Failures: 1},
+		},
+		"clean for 20m · healthCheck is Disabled: failed checks cause no failover": {
+			check:  v1alpha1.HealthCheckDisabled,
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean, Disabled: true},
+		},
+		"clean for 20m · healthCheck is Disabled, but demo-0 has not applied that": {
+			check:  v1alpha1.HealthCheckDisabled,
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean},
+		},
+		"clean for 20m · healthCheck is Enabled, but demo-0 has not applied that": {
+			check:  "",
+			health: v1alpha1.PrimaryHealthStatus{State: v1alpha1.HealthClean, Disabled: true},
+		},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		tt.health.Replica, tt.health.Since = "demo-0", metav1.NewTime(now.Add(-20*time.Minute))

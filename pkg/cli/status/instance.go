@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// InstanceInput holds what BuildInstance needs: the instance and the related state that was read. The fields mean the same
-// as in Input.
+// InstanceInput holds what BuildInstance needs: the instance and the related state that was read. The
+// fields mean the same as in Input.
 type InstanceInput struct {
 	Instance *v1alpha1.SQLServerInstance
 	Pods     map[string]PodFacts
@@ -41,11 +41,24 @@ type InstanceInput struct {
 func BuildInstance(in InstanceInput) InstanceDocument {
 	i := in.Instance
 	d := InstanceDocument{
-		APIVersion: cmdline.APIVersion, Kind: KindInstance, Namespace: i.Namespace, Name: i.Name,
-		Phase: string(i.Status.Phase), Reason: i.Status.Reason, Endpoint: i.Status.Endpoint, State: "?",
-		ServerVersion: i.Status.Version, PluginVersion: in.Plugin, Operator: in.Operator,
-		Problems: []Problem{}, Conditions: conditions(i.Status.Conditions), Errors: append([]Unseen{}, in.Errors...),
-		ObservedGeneration: i.Status.ObservedGeneration, behind: behind(i.Status.ObservedGeneration, i.Generation), Paused: pause(server.Of(i)), Events: append([]cluster.Event{}, in.Events...),
+		APIVersion:         cmdline.APIVersion,
+		Kind:               KindInstance,
+		Namespace:          i.Namespace,
+		Name:               i.Name,
+		Phase:              string(i.Status.Phase),
+		Reason:             i.Status.Reason,
+		Endpoint:           i.Status.Endpoint,
+		State:              "?",
+		ServerVersion:      i.Status.Version,
+		PluginVersion:      in.Plugin,
+		Operator:           in.Operator,
+		Problems:           []Problem{},
+		Conditions:         conditions(i.Status.Conditions),
+		Errors:             append([]Unseen{}, in.Errors...),
+		ObservedGeneration: i.Status.ObservedGeneration,
+		behind:             behind(i.Status.ObservedGeneration, i.Generation),
+		Paused:             pause(server.Of(i)),
+		Events:             append([]cluster.Event{}, in.Events...),
 	}
 	d.Certificates = certificates(i.Status.Certificates)
 	if d.Phase == "" {
@@ -137,12 +150,20 @@ func (d *InstanceDocument) fence(in InstanceInput) {
 }
 
 func (d *InstanceDocument) add(reason, message string, fix ...string) {
-	d.Problems = append(d.Problems, Problem{Code: reasons.Code(reason), Reason: reason, Message: message, Fix: append([]string{}, fix...), Topic: ""})
+	d.Problems = append(d.Problems, Problem{
+		Code:    reasons.Code(reason),
+		Reason:  reason,
+		Message: message,
+		Fix:     append([]string{}, fix...),
+		Topic:   "",
+	})
 }
 
 func (d *InstanceDocument) problemsOf(in InstanceInput) {
 	if in.Operator != nil && in.Operator.Ready == 0 {
-		d.add("OperatorSilent", fmt.Sprintf("the operator in namespace %s has no ready pod: the instance is not monitored", in.Operator.Namespace),
+		d.add("OperatorSilent",
+			fmt.Sprintf("the operator in namespace %s has no ready pod: the instance is not monitored",
+				in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
 	d.Problems = append(d.Problems, recorded(server.Of(in.Instance), in.Self, in.Taints, false)...)

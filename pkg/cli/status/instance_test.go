@@ -22,19 +22,39 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 	i.Status.Phase = v1alpha1.PhaseRunning
 	i.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected},
-		{Type: v1alpha1.ConditionSettingsIgnored, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonSettingsIgnored, Message: "spec.mssqlConf: no.such"},
-		{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonExpansionUnsupported, Message: "class slow cannot expand"},
-		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRolloutWaits, Message: "single-0 must be replaced"},
+		{
+			Type:    v1alpha1.ConditionSettingsIgnored,
+			Status:  metav1.ConditionTrue,
+			Reason:  v1alpha1.ReasonSettingsIgnored,
+			Message: "spec.mssqlConf: no.such",
+		},
+		{
+			Type:    v1alpha1.ConditionStorageResizing,
+			Status:  metav1.ConditionFalse,
+			Reason:  v1alpha1.ReasonExpansionUnsupported,
+			Message: "class slow cannot expand",
+		},
+		{
+			Type:    v1alpha1.ConditionRollingChange,
+			Status:  metav1.ConditionTrue,
+			Reason:  v1alpha1.ReasonRolloutWaits,
+			Message: "single-0 must be replaced",
+		},
 	}
 	d := BuildInstance(InstanceInput{
-		Instance: i, Now: now, Self: program, PodsRead: true, Pods: map[string]PodFacts{"single-0": {Ready: true}},
-		Reports: map[string]managerapi.Report{"single-0": {Server: "running"}},
+		Instance: i,
+		Now:      now,
+		Self:     program,
+		PodsRead: true,
+		Pods:     map[string]PodFacts{"single-0": {Ready: true}},
+		Reports:  map[string]managerapi.Report{"single-0": {Server: "running"}},
 	})
 	var got []string
 	for _, p := range d.Problems {
 		got = append(got, p.Reason)
 	}
-	if want := "ExpansionUnsupported RolloutWaits SettingsIgnored"; strings.Join(got, " ") != want || d.Level != LevelOK {
+	if want := "ExpansionUnsupported RolloutWaits SettingsIgnored"; strings.Join(got, " ") != want ||
+		d.Level != LevelOK {
 		t.Errorf("%s: problems %q, want %q", d.Level, got, want)
 	}
 	i.Status.Conditions = i.Status.Conditions[:1]

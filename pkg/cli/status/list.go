@@ -40,7 +40,8 @@ type ListRow struct {
 	Writable    bool   `json:"writable"`
 	Reason      string `json:"reason"`
 	ExitCode    int    `json:"exitCode"`
-	// BackupsFailing is true if the operator reports a problem with the backups. False does not mean that there are backups.
+	// BackupsFailing is true if the operator reports a problem with the backups. False does not mean that
+	// there are backups.
 	BackupsFailing bool `json:"backupsFailing"`
 	// Problems has the reasons of the other problems.
 	Problems []string `json:"problems"`
@@ -67,8 +68,9 @@ func (c *Collector) Where(all bool) string {
 	return "namespace " + c.Namespace
 }
 
-// List reads the groups and instances of the namespace, or of all namespaces, and sorts them worst first. It does not ask
-// the instance managers. If only one of the two kinds can be listed, the other failure is an entry in the document's errors.
+// List reads the groups and instances of the namespace, or of all namespaces, and sorts them worst first.
+// It does not ask the instance managers. If only one of the two kinds can be listed, the other failure is
+// an entry in the document's errors.
 func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
@@ -113,10 +115,28 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	now := c.Source.Clock().Now()
 	for i := range groups.Items {
 		key := client.ObjectKeyFromObject(&groups.Items[i])
-		d := Build(Input{Group: &groups.Items[i], Declared: declared[key], Logins: logins[key], Operator: beside.operator, Now: now, Self: c.Self})
+		d := Build(Input{
+			Group:    &groups.Items[i],
+			Declared: declared[key],
+			Logins:   logins[key],
+			Operator: beside.operator,
+			Now:      now,
+			Self:     c.Self,
+		})
 		doc.Items = append(doc.Items, ListRow{
-			Namespace: d.Namespace, Name: d.Name, Type: "AG", Phase: d.Phase, Level: d.Level, Primary: d.Primary, Ready: fraction(d.ReadyReplicas, len(d.Replicas)), SafeTargets: d.SafeTargets, Writable: d.Writable, Reason: d.Reason, ExitCode: d.ExitCode,
-			BackupsFailing: d.Backups.State == BackupsFailing, Problems: reasonsOf(d.Problems),
+			Namespace:      d.Namespace,
+			Name:           d.Name,
+			Type:           "AG",
+			Phase:          d.Phase,
+			Level:          d.Level,
+			Primary:        d.Primary,
+			Ready:          fraction(d.ReadyReplicas, len(d.Replicas)),
+			SafeTargets:    d.SafeTargets,
+			Writable:       d.Writable,
+			Reason:         d.Reason,
+			ExitCode:       d.ExitCode,
+			BackupsFailing: d.Backups.State == BackupsFailing,
+			Problems:       reasonsOf(d.Problems),
 		})
 	}
 	for i := range instances.Items {
@@ -124,7 +144,14 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			continue // the status of its source shows the test
 		}
 		key := client.ObjectKeyFromObject(&instances.Items[i])
-		d := BuildInstance(InstanceInput{Instance: &instances.Items[i], Declared: declared[key], Logins: logins[key], Operator: beside.operator, Now: now, Self: c.Self})
+		d := BuildInstance(InstanceInput{
+			Instance: &instances.Items[i],
+			Declared: declared[key],
+			Logins:   logins[key],
+			Operator: beside.operator,
+			Now:      now,
+			Self:     c.Self,
+		})
 		ready := "0/1"
 		switch {
 		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
@@ -133,8 +160,19 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			ready = "?/1"
 		}
 		doc.Items = append(doc.Items, ListRow{
-			Namespace: d.Namespace, Name: d.Name, Type: "instance", Phase: d.Phase, Level: d.Level, Primary: "", Ready: ready, SafeTargets: 0, Writable: d.Writable || d.Level == LevelOK, Reason: d.Reason, ExitCode: d.ExitCode,
-			BackupsFailing: d.Backups.State == BackupsFailing, Problems: reasonsOf(d.Problems),
+			Namespace:      d.Namespace,
+			Name:           d.Name,
+			Type:           "instance",
+			Phase:          d.Phase,
+			Level:          d.Level,
+			Primary:        "",
+			Ready:          ready,
+			SafeTargets:    0,
+			Writable:       d.Writable || d.Level == LevelOK,
+			Reason:         d.Reason,
+			ExitCode:       d.ExitCode,
+			BackupsFailing: d.Backups.State == BackupsFailing,
+			Problems:       reasonsOf(d.Problems),
 		})
 	}
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
@@ -163,7 +201,11 @@ func (c *Collector) scope(all bool) []client.ListOption {
 // notListed describes a list that has failed.
 func (c *Collector) notListed(source string, all bool, err error) Unseen {
 	if apierrors.IsForbidden(err) {
-		return Unseen{Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(all)), Source: source}
+		return Unseen{
+			Code:    reasons.Code("Forbidden"),
+			Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(all)),
+			Source:  source,
+		}
 	}
 	return Unseen{Code: reasons.Code("NotMeasured"), Message: source + ": " + Brief(err), Source: source}
 }

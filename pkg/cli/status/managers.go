@@ -10,7 +10,8 @@ import (
 // firstRelease is the only one whose instance managers report no version.
 const firstRelease = "0.1.0"
 
-// OtherManagers are the instance managers that run another version than the operator. A pod keeps its manager until it restarts.
+// OtherManagers are the instance managers that run another version than the operator. A pod keeps its
+// manager until it restarts.
 type OtherManagers struct {
 	Replicas []string `json:"replicas"`
 	Versions []string `json:"versions"`

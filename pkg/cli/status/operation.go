@@ -18,8 +18,13 @@ func (d *Document) operation(in Input) {
 	} else if a := in.Group.Status.Authority; a != nil && a.Operation != nil {
 		o := a.Operation
 		op = &ag.Operation{
-			ID: o.ID, Kind: ag.OperationKind(o.Kind), Phase: ag.OperationPhase(o.Phase), From: o.From, Target: o.Target,
-			StartedAt: o.StartedAt.Time, Deadline: o.Deadline.Time,
+			ID:        o.ID,
+			Kind:      ag.OperationKind(o.Kind),
+			Phase:     ag.OperationPhase(o.Phase),
+			From:      o.From,
+			Target:    o.Target,
+			StartedAt: o.StartedAt.Time,
+			Deadline:  o.Deadline.Time,
 		}
 		for _, s := range o.Steps {
 			op.Steps = append(op.Steps, ag.Step{At: s.At.Time, What: s.What})
@@ -29,8 +34,17 @@ func (d *Document) operation(in Input) {
 		return
 	}
 	o := &Operation{
-		ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target, Cause: op.Cause, Owner: op.Owner,
-		Started: humanize.Instant(op.StartedAt), Deadline: humanize.Instant(op.Deadline), Steps: []Step{}, Next: []string{},
+		ID:       op.ID,
+		Kind:     string(op.Kind),
+		Phase:    string(op.Phase),
+		From:     op.From,
+		Target:   op.Target,
+		Cause:    op.Cause,
+		Owner:    op.Owner,
+		Started:  humanize.Instant(op.StartedAt),
+		Deadline: humanize.Instant(op.Deadline),
+		Steps:    []Step{},
+		Next:     []string{},
 	}
 	for _, s := range op.Steps {
 		o.Steps = append(o.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
@@ -40,8 +54,8 @@ func (d *Document) operation(in Input) {
 	d.moves(in, op)
 }
 
-// moves sets the phase for a role change that the Lease records but the status does not show yet. The operator writes the
-// status after the Lease, and can exit between the two.
+// moves sets the phase for a role change that the Lease records but the status does not show yet. The operator writes
+// the status after the Lease, and can exit between the two.
 func (d *Document) moves(in Input, op *ag.Operation) {
 	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
 		return

@@ -27,7 +27,8 @@ func (r Recovery) Text() string {
 	return text + " · about " + humanize.Seconds(*r.LeftSeconds) + " left"
 }
 
-// outage lists the recoveries, and estimates the takeover by the elected replica, or else by the first that loses nothing.
+// outage lists the recoveries, and estimates the takeover by the elected replica, or else by the first
+// that loses nothing.
 func (d *Document) outage(in Input) {
 	target := ""
 	for _, r := range d.Replicas {
@@ -56,6 +57,9 @@ func (d *Document) stillOutage() {
 		d.Outage = &ag.Outage{Target: outage.Target}
 	}
 	for _, r := range recoveries {
-		d.Recoveries = append(d.Recoveries, Recovery{Replica: r.Replica, Work: ag.Work{Database: r.Database, Kind: r.Kind}})
+		d.Recoveries = append(d.Recoveries, Recovery{
+			Replica: r.Replica,
+			Work:    ag.Work{Database: r.Database, Kind: r.Kind},
+		})
 	}
 }

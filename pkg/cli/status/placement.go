@@ -22,7 +22,8 @@ type SharedNode struct {
 	Node     string   `json:"node"`
 	Replicas []string `json:"replicas"`
 	Message  string   `json:"message"`
-	// Command moves one of the replicas to a free node. It is empty if no command can, or while the group is not healthy.
+	// Command moves one of the replicas to a free node. It is empty if no command can, or while the group
+	// is not healthy.
 	Command string `json:"command"`
 }
 
@@ -37,17 +38,26 @@ func drainOf(s *v1alpha1.DrainStatus) *Drain {
 	return d
 }
 
-// placement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a shared node
-// that a command can mend.
+// placement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a
+// shared node that a command can mend.
 func (d *Document) placement(in Input) {
 	for _, s := range in.Group.Status.SharedNodes {
-		shared := SharedNode{Node: s.Name, Replicas: append([]string{}, s.Replicas...), Message: humanize.Names(s.Replicas) + " share node " + s.Name}
+		shared := SharedNode{
+			Node:     s.Name,
+			Replicas: append([]string{}, s.Replicas...),
+			Message:  humanize.Names(s.Replicas) + " share node " + s.Name,
+		}
 		switch {
 		case s.Message != "":
 			shared.Message += ": " + s.Message
 		case s.Movable != "" && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseHealthy:
 			shared.Command = in.Self.Command("restart", d.Name, s.Movable)
-			d.add("ReplicasShareNode", fmt.Sprintf("%s and fail together. To move %s to a free node while writes continue:", shared.Message, s.Movable), shared.Command)
+			d.add(
+				"ReplicasShareNode",
+				fmt.Sprintf("%s and fail together. To move %s to a free node while writes continue:",
+					shared.Message, s.Movable),
+				shared.Command,
+			)
 		}
 		d.SharedNodes = append(d.SharedNodes, shared)
 	}
@@ -57,7 +67,14 @@ func (d *Document) placement(in Input) {
 		for _, node := range d.Drain.Nodes {
 			fix = append(fix, in.Self.Kubectl("uncordon %s", node))
 		}
-		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonDrainWaits }) // it lacks the commands
-		d.add(v1alpha1.ReasonDrainWaits, d.Drain.Message, append(fix, in.Self.Name+" explain "+v1alpha1.ReasonDrainWaits)...)
+		// it lacks the commands
+		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
+			return p.Reason == v1alpha1.ReasonDrainWaits
+		})
+		d.add(
+			v1alpha1.ReasonDrainWaits,
+			d.Drain.Message,
+			append(fix, in.Self.Name+" explain "+v1alpha1.ReasonDrainWaits)...,
+		)
 	}
 }

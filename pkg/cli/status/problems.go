@@ -16,14 +16,22 @@ import (
 )
 
 func (d *Document) add(reason, message string, fix ...string) {
-	d.Problems = append(d.Problems, Problem{Code: reasons.Code(reason), Reason: reason, Message: message, Fix: append([]string{}, fix...), Topic: ""})
+	d.Problems = append(d.Problems, Problem{
+		Code:    reasons.Code(reason),
+		Reason:  reason,
+		Message: message,
+		Fix:     append([]string{}, fix...),
+		Topic:   "",
+	})
 }
 
 // problems lists what needs attention, each with the commands to run next.
 func (d *Document) problems(in Input) {
 	g := in.Group
 	if in.unattended() {
-		d.add("OperatorSilent", fmt.Sprintf("the operator in namespace %s has no ready pod: the group is not monitored, and its reported state may be out of date", in.Operator.Namespace),
+		d.add("OperatorSilent",
+			fmt.Sprintf("the operator in namespace %s has no ready pod: the group is not monitored, "+
+				"and its reported state may be out of date", in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace), in.Self.Name+" explain OperatorSilent")
 	}
 	d.outdated(in)
@@ -56,16 +64,22 @@ func (p *Pause) told() string {
 func (d *Document) replicaProblems(in Input) {
 	name := in.Group.Name
 	if p := primaryReport(in.Reports); p != nil && len(p.Unusable) > 0 {
-		d.add(v1alpha1.ReasonDatabaseUnusable, "on "+p.Replica+": "+strings.Join(p.Unusable, ", "), in.Self.Command("logs", name, p.Replica, "--errorlog"))
+		d.add(
+			v1alpha1.ReasonDatabaseUnusable,
+			"on "+p.Replica+": "+strings.Join(p.Unusable, ", "),
+			in.Self.Command("logs", name, p.Replica, "--errorlog"),
+		)
 	}
 	for _, s := range d.Seeding {
 		for _, x := range s.Databases {
 			if x.Failure == "" {
 				continue
 			}
-			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'", x.Database, s.Replica, max(1, x.Attempts), x.Failure)
+			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'",
+				x.Database, s.Replica, max(1, x.Attempts), x.Failure)
 			if x.State == "retry" || x.State == "copying" {
-				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying", x.Database, s.Replica, max(1, x.Attempts-1), x.Failure)
+				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying",
+					x.Database, s.Replica, max(1, x.Attempts-1), x.Failure)
 			}
 			d.add("SeedingFailed", text)
 		}
@@ -139,7 +153,8 @@ func (d *Document) logHeld(in Input) {
 		default:
 			continue
 		}
-		text := fmt.Sprintf("the transaction log of %s cannot be truncated while %s %s", strings.Join(held, ", "), r.Name, why)
+		text := fmt.Sprintf("the transaction log of %s cannot be truncated while %s %s",
+			strings.Join(held, ", "), r.Name, why)
 		if r.SendQueue != nil && *r.SendQueue > 0 {
 			text += ": " + humanize.Size(*r.SendQueue) + " not sent"
 		}
@@ -166,7 +181,12 @@ func (d *Document) refusals(in Input) {
 	if m := in.Group.Status.Memory; m != nil {
 		for _, b := range m.Blocks {
 			named[b.Replica] = true
-			d.Refusals = append(d.Refusals, Refusal{Replica: b.Replica, Rule: b.Rule, Reason: b.Reason, Message: b.Message})
+			d.Refusals = append(d.Refusals, Refusal{
+				Replica: b.Replica,
+				Rule:    b.Rule,
+				Reason:  b.Reason,
+				Message: b.Message,
+			})
 		}
 	}
 	for _, r := range d.Replicas {
@@ -177,7 +197,12 @@ func (d *Document) refusals(in Input) {
 		if r.Refusal == "" && r.IfPromoted != ag.IfPromotedNoLoss {
 			continue
 		}
-		d.Refusals = append(d.Refusals, Refusal{Replica: r.Name, Rule: rule, Reason: reasons.Code(rule), Message: message})
+		d.Refusals = append(d.Refusals, Refusal{
+			Replica: r.Name,
+			Rule:    rule,
+			Reason:  reasons.Code(rule),
+			Message: message,
+		})
 	}
 }
 
@@ -202,7 +227,8 @@ func (d *Document) advice(in Input) {
 		return // no replica has a copy; the condition's message has the way out
 	}
 	if d.BlockedReason == ag.ReasonCrashLoopDelay {
-		add("Wait for the primary to restart, or fail over now. No data is lost.", nil, in.Self.Command("failover", in.Group.Name))
+		add("Wait for the primary to restart, or fail over now. No data is lost.",
+			nil, in.Self.Command("failover", in.Group.Name))
 		return
 	}
 	var back, blank, details, causes []string
@@ -237,26 +263,31 @@ func (d *Document) advice(in Input) {
 	}
 	if d.BlockedReason == ag.ReasonCommitPending || d.BlockedReason == ag.ReasonCommitsWait {
 		// The primary runs and has every commit: forcing another replica would lose data for nothing.
-		if len(back)+len(blank) == 0 && slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.State == "disconnected" }) {
+		if len(back)+len(blank) == 0 &&
+			slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.State == "disconnected" }) {
 			port := cmp.Or(in.Group.Spec.EndpointPort, defaultEndpointPort)
-			add(fmt.Sprintf("Check the network between the pods: port %d must be open both ways. No data is lost.", port), nil,
+			add(fmt.Sprintf("Check the network between the pods: port %d must be open both ways. No data is lost.",
+				port), nil,
 				in.Self.Kubectl("get networkpolicies -n %s", d.Namespace))
 		}
 		return
 	}
 	if d.BlockedReason == ag.ReasonPromotionRefused {
-		add("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.", nil, in.Self.Command("logs", in.Group.Name))
+		add("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
+			nil, in.Self.Command("logs", in.Group.Name))
 		if d.offered() == nil {
 			return // the running operation would refuse a forced failover
 		}
 	}
 	best := d.offered()
-	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost { // without a Lease, only the failover that the block names is accepted
+	// without a Lease, only the failover that the block names is accepted
+	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost {
 		best = d.leastLoss()
 	}
 	if best == nil {
 		if d.noneForcible() {
-			add("If no replica can come back, recover a new group from the backups or from a remaining copy. Data can be lost.", nil, advice.Explain(ag.ReasonNoSafeCandidate))
+			add("If no replica can come back, recover a new group from the backups or from a remaining copy. "+
+				"Data can be lost.", nil, advice.Explain(ag.ReasonNoSafeCandidate))
 		}
 		return
 	}
@@ -268,19 +299,24 @@ func (d *Document) advice(in Input) {
 	if d.BlockedReason == ag.ReasonAbandonedHistory && best.Refusal != "" {
 		cost = []string{best.Name + ": " + best.Refusal}
 	}
-	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
+	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").",
+		cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }
 
 // noneForcible reports whether the operator refuses a forced failover to every secondary.
 func (d *Document) noneForcible() bool {
-	return !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.ForceRefusal == "" && r.Role != "(primary)" && r.Mode != "config" })
+	return !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool {
+		return r.ForceRefusal == "" && r.Role != "(primary)" && r.Mode != "config"
+	})
 }
 
 // offered returns the replica that the operator's message suggests for a forced failover, or nil.
 func (d *Document) offered() *ReplicaRow {
 	for _, x := range d.Refusals {
 		for _, name := range advice.ForceTargets(x.Message) {
-			if i := slices.IndexFunc(d.Replicas, func(r ReplicaRow) bool { return r.Name == name && r.ForceRefusal == "" }); i >= 0 {
+			if i := slices.IndexFunc(d.Replicas, func(r ReplicaRow) bool {
+				return r.Name == name && r.ForceRefusal == ""
+			}); i >= 0 {
 				return &d.Replicas[i]
 			}
 		}
@@ -288,8 +324,8 @@ func (d *Document) offered() *ReplicaRow {
 	return nil
 }
 
-// leastLoss returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica to an
-// asynchronous one.
+// leastLoss returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica
+// to an asynchronous one.
 func (d *Document) leastLoss() *ReplicaRow {
 	var best *ReplicaRow
 	for i := range d.Replicas {

@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// progress copies the operator's findings and what it is waiting for. It copies nothing if the status cannot be trusted.
+// progress copies the operator's findings and what it is waiting for. It copies nothing if the status
+// cannot be trusted.
 func (d *Document) progress(in Input) {
 	if d.byServers(in) {
 		return
@@ -16,7 +17,12 @@ func (d *Document) progress(in Input) {
 	d.Elected, d.Waiting = st.Elected, waitOf(in, st.Waiting)
 	for _, f := range st.Findings {
 		rule, message := ruleOf(f.Message)
-		d.Findings = append(d.Findings, Finding{Replica: f.Replica, Rule: rule, Code: reasons.Code(rule), Message: message})
+		d.Findings = append(d.Findings, Finding{
+			Replica: f.Replica,
+			Rule:    rule,
+			Code:    reasons.Code(rule),
+			Message: message,
+		})
 	}
 }
 

@@ -20,7 +20,14 @@ func (d *Document) replicas(in Input) {
 	p := primaryReport(in.Reports)
 	for i, spec := range g.Replicas() {
 		name := g.ReplicaName(i)
-		row := ReplicaRow{Name: name, DisplayName: spec.Name, Mode: modeWord(spec.AvailabilityMode), Role: "?", State: "?", IfPromoted: "?"}
+		row := ReplicaRow{
+			Name:        name,
+			DisplayName: spec.Name,
+			Mode:        modeWord(spec.AvailabilityMode),
+			Role:        "?",
+			State:       "?",
+			IfPromoted:  "?",
+		}
 		r, ok := seen[name]
 		if ok {
 			row.fromResource(in, d, r)
@@ -77,8 +84,8 @@ func modeWord(m v1alpha1.AvailabilityMode) string {
 	return "sync"
 }
 
-// roleWord formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown, and
-// "?" for any other unknown role.
+// roleWord formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown,
+// and "?" for any other unknown role.
 func roleWord(role, name, lastPrimary string) string {
 	switch {
 	case role == "PRIMARY":
@@ -268,7 +275,10 @@ func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
 }
 
 func worstSync(copies []managerapi.Copy) string {
-	order := []ag.SyncState{ag.SyncUnknown, ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized}
+	order := []ag.SyncState{
+		ag.SyncUnknown, ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing,
+		ag.SyncSynchronized,
+	}
 	worst := -1
 	for _, c := range copies {
 		if i := slices.Index(order, c.Sync); worst < 0 || i < worst {

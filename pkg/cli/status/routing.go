@@ -8,14 +8,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// led adds a problem if the write Service does not route to the primary: the operator has labeled the pod, but Kubernetes
-// has not updated the endpoints. After an outage of the API server this can last a minute, although the group is healthy.
+// led adds a problem if the write Service does not route to the primary: the operator has labeled the
+// pod, but Kubernetes has not updated the endpoints. After an outage of the API server this can last a
+// minute, although the group is healthy.
 func (d *Document) led(in Input) {
 	if !in.LeadsKnown {
 		return
 	}
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
-	if (!d.Writable && !d.primaryUp) || d.Primary == "" || d.Phase == string(v1alpha1.PhaseClosed) || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
+	if (!d.Writable && !d.primaryUp) ||
+		d.Primary == "" ||
+		d.Phase == string(v1alpha1.PhaseClosed) ||
+		slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return
 	}
 	where := "has no endpoints"
@@ -25,7 +29,9 @@ func (d *Document) led(in Input) {
 	text := fmt.Sprintf("Service %s %s, but the primary is %s", in.Group.ListenerName(), where, d.Primary)
 	d.Writable = false
 	d.WritesKnown = true
-	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl("get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName()))
+	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl(
+		"get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName(),
+	))
 	if d.Phase == string(v1alpha1.PhaseHealthy) || d.Phase == string(v1alpha1.PhaseDegraded) {
 		d.Phase = string(v1alpha1.PhaseDegraded)
 		d.Reason = text

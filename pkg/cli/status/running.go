@@ -12,7 +12,12 @@ import (
 type Work = running.Work
 
 func runningOn(o server.Object, databases []v1alpha1.SQLServerDatabase, reports map[string]managerapi.Report) []Work {
-	f := running.Facts{Server: server.Of(o), Databases: databases, Backups: map[string]*backup.Summary{}, Uploading: map[string]bool{}}
+	f := running.Facts{
+		Server:    server.Of(o),
+		Databases: databases,
+		Backups:   map[string]*backup.Summary{},
+		Uploading: map[string]bool{},
+	}
 	for pod := range reports {
 		f.Backups[pod], f.Uploading[pod] = reports[pod].Backups, reports[pod].Uploading
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// PhaseUnknown is a phase that only the plugin sets: the resource's status is out of date, or the servers contradict it.
+// PhaseUnknown is a phase that only the plugin sets: the resource's status is out of date, or the servers
+// contradict it.
 const PhaseUnknown = "Unknown"
 
 // ReasonOutdated is the reason of the problem that accompanies PhaseUnknown.
@@ -34,9 +35,9 @@ func (x Doubt) verdict() string { return x.Message + " (last: " + PhaseWord(x.La
 // trusted.
 func (d *Document) byServers(in Input) bool { return in.unattended() || d.Doubt != nil }
 
-// doubt sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is no
-// evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that is not
-// renewed is evidence.
+// doubt sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is
+// no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that
+// is not renewed is evidence.
 func (d *Document) doubt(in Input) {
 	st := in.Group.Status
 	if in.unattended() || st.Phase == "" {
@@ -75,10 +76,10 @@ func inSeconds(d time.Duration) *float64 {
 	return &s
 }
 
-// silentPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the role
-// PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that renews its Lease
-// is trusted too, unless it reports a problem: its manager stops renewing when the server is not PRIMARY (R3), and the
-// reported role can be two seconds old, from before a promotion.
+// silentPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the
+// role PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that renews
+// its Lease is trusted too, unless it reports a problem: its manager stops renewing when the server is not PRIMARY
+// (R3), and the reported role can be two seconds old, from before a promotion.
 func (in Input) silentPrimary(primary string) *Doubt {
 	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
 	r, answered := in.Reports[primary]
@@ -97,7 +98,10 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	case answered && r.Role != ag.RoleUnknown:
 		return &Doubt{Message: contradiction(primary, r, in.Reports)}
 	case known && (answered || len(in.Reports) > 0 || silent > 2*proof):
-		return &Doubt{Message: fmt.Sprintf("%s has not renewed its Lease for %s", primary, humanize.Age(silent)), SilentSeconds: inSeconds(silent)}
+		return &Doubt{
+			Message:       fmt.Sprintf("%s has not renewed its Lease for %s", primary, humanize.Age(silent)),
+			SilentSeconds: inSeconds(silent),
+		}
 	case !known && !answered && len(in.Reports) > 0:
 		return &Doubt{Message: primary + " does not respond, but others do"}
 	}
@@ -147,10 +151,11 @@ func (d *Document) outdated(in Input) {
 	d.add(ReasonOutdated, x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
 }
 
-// doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager contradicts
-// the phase Running.
+// doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager
+// contradicts the phase Running.
 func (d *InstanceDocument) doubt(in InstanceInput) {
-	if (in.Operator != nil && in.Operator.Ready == 0) || (d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
+	if (in.Operator != nil && in.Operator.Ready == 0) ||
+		(d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
 		return
 	}
 	pod := d.Name + "-0"
@@ -178,5 +183,6 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	if in.Reports != nil { // List does not ask the managers
 		d.Writable = answered && r.Problem == "" && len(r.Unusable) == 0
 	}
-	d.add(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date", in.Self.Command("status", d.Name, "-w"))
+	d.add(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date",
+		in.Self.Command("status", d.Name, "-w"))
 }

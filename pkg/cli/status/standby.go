@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// StandbyText says how far a standby is behind its source: "standby of prod-k3v9x2, 41s behind". A source that is idle writes no log
-// backups, so a standby that has all of them is not behind.
+// StandbyText says how far a standby is behind its source: "standby of prod-k3v9x2, 41s behind". A source that is idle
+// writes no log backups, so a standby that has all of them is not behind.
 func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	text := "standby of " + r.Archive
 	at, err := time.Parse(time.RFC3339, r.RestoredTo)
@@ -21,14 +21,22 @@ func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	if r.Lacking() > 0 {
 		return text + ", " + humanize.Age(age) + " behind, lacks " + humanize.Count(r.Lacking(), "database")
 	}
-	if r.Reason == v1alpha1.ReasonStandby && age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
+	if r.Reason == v1alpha1.ReasonStandby &&
+		age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
 		return text + ", has all backups; the newest is " + humanize.Age(age) + " old"
 	}
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
 // standbyVerdict replaces the first line of a standby. One that follows is in order, although it takes no writes.
-func standbyVerdict(phase string, r *v1alpha1.ServerRestoreStatus, now time.Time, reason *string, level *Level, exitCode *int) {
+func standbyVerdict(
+	phase string,
+	r *v1alpha1.ServerRestoreStatus,
+	now time.Time,
+	reason *string,
+	level *Level,
+	exitCode *int,
+) {
 	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || r == nil {
 		return
 	}
@@ -42,7 +50,8 @@ func standbyVerdict(phase string, r *v1alpha1.ServerRestoreStatus, now time.Time
 func lateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
 	for _, pod := range pods {
 		if c := reports[pod].Closing; c != nil && c.Late != "" {
-			texts = append(texts, "on "+pod+", "+c.Late+", after the last backups; the standby may lack what it has committed")
+			texts = append(texts,
+				"on "+pod+", "+c.Late+", after the last backups; the standby may lack what it has committed")
 		}
 	}
 	return texts

@@ -16,10 +16,19 @@ func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 		want   string
 	}{
 		{reason: v1alpha1.ReasonStandby, age: 41 * time.Second, want: "standby of prod-k3v9x2, 41s behind"},
-		{reason: v1alpha1.ReasonStandby, age: 40 * time.Minute, want: "standby of prod-k3v9x2, has all backups; the newest is 40m old"},
+		{
+			reason: v1alpha1.ReasonStandby,
+			age:    40 * time.Minute,
+			want:   "standby of prod-k3v9x2, has all backups; the newest is 40m old",
+		},
 		{reason: v1alpha1.ReasonStandbyBehind, age: 40 * time.Minute, want: "standby of prod-k3v9x2, 40m behind"},
 	} {
-		r := &v1alpha1.ServerRestoreStatus{Reason: c.reason, Archive: "prod-k3v9x2", RestoredTo: at.Format(time.RFC3339), Standby: &v1alpha1.StandbyStatus{LogIntervalSeconds: 300}}
+		r := &v1alpha1.ServerRestoreStatus{
+			Reason:     c.reason,
+			Archive:    "prod-k3v9x2",
+			RestoredTo: at.Format(time.RFC3339),
+			Standby:    &v1alpha1.StandbyStatus{LogIntervalSeconds: 300},
+		}
 		if got := StandbyText(r, at.Add(c.age)); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
@@ -28,12 +37,20 @@ func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 
 func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 	t.Parallel()
-	r := &v1alpha1.ServerRestoreStatus{Reason: v1alpha1.ReasonStandby, RestoredTo: "2026-12-17T14:02:31Z", Standby: &v1alpha1.StandbyStatus{}, RestoredDatabases: 3, TotalDatabases: 4}
+	r := &v1alpha1.ServerRestoreStatus{
+		Reason:            v1alpha1.ReasonStandby,
+		RestoredTo:        "2026-12-17T14:02:31Z",
+		Standby:           &v1alpha1.StandbyStatus{},
+		RestoredDatabases: 3,
+		TotalDatabases:    4,
+	}
 	r.Archive = "prod"
 	text := ""
 	level := LevelOK
 	code := 0
-	if standbyVerdict(string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
+	if standbyVerdict(
+		string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code,
+	); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
 		t.Errorf("%q, level %v, exit code %d", text, level, code)
 	}
 }

@@ -48,7 +48,8 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	for _, n := range nodes {
 		var taints []string
 		for _, x := range n.Spec.Taints {
-			if x.Effect != corev1.TaintEffectPreferNoSchedule && !slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return tolerates(t, x) }) {
+			if x.Effect != corev1.TaintEffectPreferNoSchedule &&
+				!slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return tolerates(t, x) }) {
 				taints = append(taints, x.ToString())
 			}
 		}
@@ -83,7 +84,8 @@ func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 	return (t.Operator == "" || t.Operator == corev1.TolerationOpEqual) && t.Value == x.Value
 }
 
-// say extends a problem that mentions unnamed taints, with the taints or with the command that lists them. x may be nil.
+// say extends a problem that mentions unnamed taints, with the taints or with the command that lists
+// them. x may be nil.
 func (x *Taints) say(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
 	case x == nil || !namesNoTaint(text):

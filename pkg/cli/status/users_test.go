@@ -11,7 +11,12 @@ import (
 
 func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	t.Parallel()
-	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
+	c := []metav1.Condition{{
+		Type:    v1alpha1.ConditionUsersHaveLogins,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonOrphanedUsers,
+		Message: "user web",
+	}}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	i := &v1alpha1.SQLServerInstance{}
 	g.Status.Conditions = c
@@ -19,7 +24,9 @@ func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	ofInstance := &InstanceDocument{}
 	ofInstance.problemsOf(InstanceInput{Instance: i})
 	for _, problems := range [][]Problem{Build(Input{Group: g}).Problems, ofInstance.Problems} {
-		if !slices.ContainsFunc(problems, func(p Problem) bool { return p.Message == "user web" && p.Code == "MSSQL3043" }) {
+		if !slices.ContainsFunc(problems, func(p Problem) bool {
+			return p.Message == "user web" && p.Code == "MSSQL3043"
+		}) {
 			t.Errorf("got %+v", problems)
 		}
 	}

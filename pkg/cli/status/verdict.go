@@ -53,9 +53,17 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 		case d.FullVolume != "":
 			v.parts = []string{d.WritesText(wide), "primary " + d.Primary}
 		case wide:
-			v.parts = []string{fraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready", "primary " + d.Primary, d.targets(wide)}
+			v.parts = []string{
+				fraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
+				"primary " + d.Primary,
+				d.targets(wide),
+			}
 		default:
-			v.parts = []string{fraction(d.ReadyReplicas, len(d.Replicas)) + " ready", "primary " + d.Primary, d.targets(wide)}
+			v.parts = []string{
+				fraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
+				"primary " + d.Primary,
+				d.targets(wide),
+			}
 		}
 	case v1alpha1.PhaseStandby:
 		v.add("%s", d.Reason)
@@ -132,7 +140,8 @@ func FirstSentence(text string) string {
 	return line
 }
 
-// risks adds an unavailable database, failing backups, and a volume that is almost full unless the line names a full one already.
+// risks adds an unavailable database, failing backups, and a volume that is almost full unless the line
+// names a full one already.
 func (v *Verdict) risks(volumes []Volume, full, unavailable string, b Backups) {
 	if unavailable != "" {
 		v.add("%s", unavailable)
@@ -171,8 +180,12 @@ func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
 		return
 	}
 	run := humanize.Age(now.Sub(*op.Started))
-	// A promotion is awaited beyond the deadline while SQL Server works on it, and no deadline limits the recovery after it.
-	if wide && op.Deadline != nil && op.Phase != string(ag.PhasePublishing) && (d.BlockedReason != ag.ReasonPromotionPending || !now.After(*op.Deadline)) {
+	// A promotion is awaited beyond the deadline while SQL Server works on it, and no deadline limits the
+	// recovery after it.
+	if wide &&
+		op.Deadline != nil &&
+		op.Phase != string(ag.PhasePublishing) &&
+		(d.BlockedReason != ag.ReasonPromotionPending || !now.After(*op.Deadline)) {
 		relation := " of at most "
 		if now.After(*op.Deadline) {
 			relation = ", past its limit of "

@@ -26,7 +26,9 @@ func (v OtherVersion) String() string {
 
 // Unreadable reports whether the replica cannot be read because of its version.
 func (d *Document) Unreadable(replica string) bool {
-	return slices.ContainsFunc(d.OtherVersions, func(v OtherVersion) bool { return v.Replica == replica && v.Unreadable })
+	return slices.ContainsFunc(d.OtherVersions, func(v OtherVersion) bool {
+		return v.Replica == replica && v.Unreadable
+	})
 }
 
 // versions adds what differs from the primary's version.
@@ -34,7 +36,11 @@ func (d *Document) versions(in Input) {
 	s := in.Group.Status
 	for _, r := range s.ReplicaStatuses {
 		if r.Version != "" && s.Version != "" && r.Version != s.Version {
-			v := OtherVersion{Replica: r.Name, Version: r.Version, Unreadable: ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly}
+			v := OtherVersion{
+				Replica:    r.Name,
+				Version:    r.Version,
+				Unreadable: ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly,
+			}
 			d.OtherVersions = append(d.OtherVersions, v)
 		}
 	}

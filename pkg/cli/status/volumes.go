@@ -35,7 +35,13 @@ func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) [
 				if u.Kind != string(wanted.Kind) {
 					continue
 				}
-				v := Volume{Replica: replica, Name: u.Kind, SizeBytes: u.SizeBytes(), AvailableBytes: u.AvailableBytes, UsedPercent: int(math.Round(u.Percent()))}
+				v := Volume{
+					Replica:        replica,
+					Name:           u.Kind,
+					SizeBytes:      u.SizeBytes(),
+					AvailableBytes: u.AvailableBytes,
+					UsedPercent:    int(math.Round(u.Percent())),
+				}
 				if left, known := u.FullIn(); known {
 					v.FullInSeconds = inSeconds(left)
 				}

@@ -42,18 +42,24 @@ func (d *Document) unconfirmed(in Input) {
 	d.WritesKnown = in.Reports != nil && !d.primaryUp
 }
 
-// commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown counts as
-// synchronized.
+// commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown
+// counts as synchronized.
 func commitFacts(p *managerapi.Report) ag.CommitFacts {
 	own := p.CopiesOf(p.Replica)
-	f := ag.CommitFacts{Databases: len(own), LeaseExpired: p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0, Synchronized: len(p.Copies)}
+	f := ag.CommitFacts{
+		Databases:    len(own),
+		LeaseExpired: p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0,
+		Synchronized: len(p.Copies),
+	}
 	if p.RequiredToCommit != nil {
 		f.Required = int(*p.RequiredToCommit)
 	}
 	for _, db := range own {
 		synchronized := 0
 		for _, c := range p.Copies {
-			if c.Replica != p.Replica && c.Database == db.Database && (c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown) {
+			if c.Replica != p.Replica &&
+				c.Database == db.Database &&
+				(c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown) {
 				synchronized++
 			}
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// ConfirmYesNo asks y/N unless yes is set, and returns nil if the user agrees. It never reads an answer from a pipe: without
-// a terminal it returns an error that suggests the flags in repeat.
+// ConfirmYesNo asks y/N unless yes is set, and returns nil if the user agrees. It never reads an answer from a pipe:
+// without a terminal it returns an error that suggests the flags in repeat.
 func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	if yes {
 		return nil
@@ -26,8 +26,9 @@ func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
-// ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes is set and given,
-// the value of --confirm, equals word. Otherwise, without a terminal, it returns an error that suggests the flags in repeat.
+// ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes
+// is set and given, the value of --confirm, equals word. Otherwise, without a terminal, it returns an
+// error that suggests the flags in repeat.
 func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repeat string) error {
 	if given != "" && given != word {
 		return exit.Errorf(exit.NotConfirmed, "use "+repeat, "--confirm is %q, it must be %q", given, word)
@@ -42,11 +43,13 @@ func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repea
 }
 
 func notAsked(repeat string) error {
-	return exit.Errorf(exit.NotConfirmed, "run the command again with "+repeat, "not confirmed: there is no terminal to ask on")
+	return exit.Errorf(exit.NotConfirmed, "run the command again with "+repeat,
+		"not confirmed: there is no terminal to ask on")
 }
 
 func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
-	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') }) // the end of input is a no
+	// the end of input is a no
+	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') })
 	if errors.Is(err, ErrInterrupted) {
 		fmt.Fprintln(s.ErrOut)
 	}
@@ -62,8 +65,8 @@ func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
 // ErrInterrupted is returned by Prompt after Ctrl-C or SIGTERM.
 var ErrInterrupted = errors.New("interrupted")
 
-// Prompt prints a question and returns the result of read. Ctrl-C does not interrupt a read from a terminal, so Prompt then
-// returns ErrInterrupted and leaves read running.
+// Prompt prints a question and returns the result of read. Ctrl-C does not interrupt a read from a terminal, so Prompt
+// then returns ErrInterrupted and leaves read running.
 func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -36,7 +36,8 @@ func NewOutput(texts ...string) *Output {
 func (f *Output) AddTo(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVarP(f.print.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
-	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "", "Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
+	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "",
+		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
 	allow := true
 	f.print.TemplatePrinterFlags.AllowMissingKeys = &allow
 	words := []cobra.Completion{}
@@ -46,7 +47,8 @@ func (f *Output) AddTo(cmd *cobra.Command) {
 		}
 		words = append(words, w)
 	}
-	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
+	_ = cmd.RegisterFlagCompletionFunc("output",
+		cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
 }
 
 // Formats lists the accepted formats, for help and error messages.
@@ -80,8 +82,8 @@ func (f *Output) Validate() error {
 	return nil
 }
 
-// Write writes the document in the selected format. With compact, JSON takes one line and YAML starts with a separator, for
-// streams of documents. names holds the TYPE/NAME lines that -o name prints.
+// Write writes the document in the selected format. With compact, JSON takes one line and YAML starts with a separator,
+// for streams of documents. names holds the TYPE/NAME lines that -o name prints.
 func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
 	w = iostreams.Verbatim(w)
 

@@ -12,10 +12,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
 )
 
-// Password asks on the terminal for the password of a login, without showing it. variable is where scripts put it instead.
+// Password asks on the terminal for the password of a login, without showing it. variable is where
+// scripts put it instead.
 func Password(s *iostreams.IOStreams, login, variable string) (string, error) {
 	if !s.CanPrompt() {
-		return "", exit.Errorf(exit.Usage, "set "+variable, "no password for login %s, and no terminal to ask on", login)
+		return "", exit.Errorf(exit.Usage, "set "+variable, "no password for login %s, and no terminal to ask on",
+			login)
 	}
 	fd := int(os.Stdin.Fd())
 	shown, err := term.GetState(fd)

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Progress shows the steps of a command on standard error: a spinner on a terminal, and one timestamped line for each step
-// elsewhere. The caller must call Stop to remove the spinner.
+// Progress shows the steps of a command on standard error: a spinner on a terminal, and one timestamped line for each
+// step elsewhere. The caller must call Stop to remove the spinner.
 type Progress struct {
 	streams *iostreams.IOStreams
 	clock   clock.PassiveClock
@@ -133,5 +133,7 @@ func (r *Progress) print(m iostreams.Mark, st iostreams.Style, text string) {
 	if !r.streams.StderrTTY {
 		stamp = humanize.RFC3339(r.clock.Now()) + " "
 	}
-	fmt.Fprintf(r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), st, r.streams.Mark(m)), text)
+	fmt.Fprintf(
+		r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), st, r.streams.Mark(m)), text,
+	)
 }

@@ -24,7 +24,8 @@ func TestInALogEveryChangeIsOneLineWithItsTime(t *testing.T) {
 	r.Warn("careful")
 	r.Fail("broken")
 	r.Stop()
-	want := "2026-01-02T03:04:05Z > waiting for a\n2026-01-02T03:04:07Z > waiting for b\n2026-01-02T03:04:07Z [ok] done\n2026-01-02T03:04:07Z [!!] careful\n2026-01-02T03:04:07Z [XX] broken\n"
+	want := "2026-01-02T03:04:05Z > waiting for a\n2026-01-02T03:04:07Z > waiting for b\n" +
+		"2026-01-02T03:04:07Z [ok] done\n2026-01-02T03:04:07Z [!!] careful\n2026-01-02T03:04:07Z [XX] broken\n"
 	if errOut.String() != want || out.Len() > 0 {
 		t.Errorf("standard error:\n%sstandard output: %q", errOut, out)
 	}
@@ -38,7 +39,10 @@ func TestQuietTellsOnlyWhatNeedsAttention(t *testing.T) {
 	r.Done("b")
 	r.Warn("c")
 	r.Fail("d")
-	if got := errOut.String(); strings.Contains(got, "a") || strings.Contains(got, "b") || !strings.Contains(got, "c") || !strings.Contains(got, "d") {
+	if got := errOut.String(); strings.Contains(got, "a") ||
+		strings.Contains(got, "b") ||
+		!strings.Contains(got, "c") ||
+		!strings.Contains(got, "d") {
 		t.Errorf("%q", got)
 	}
 }
@@ -61,7 +65,12 @@ func TestOnATerminalNothingIsStamped(t *testing.T) {
 
 func TestTheTimeOfAStepIsShownOnceItIsLong(t *testing.T) {
 	t.Parallel()
-	for d, want := range map[time.Duration]string{0: "", 1900 * time.Millisecond: "", 2 * time.Second: "  2s", 61500 * time.Millisecond: "  1m1s"} {
+	for d, want := range map[time.Duration]string{
+		0:                        "",
+		1900 * time.Millisecond:  "",
+		2 * time.Second:          "  2s",
+		61500 * time.Millisecond: "  1m1s",
+	} {
 		if got := elapsed(d); got != want {
 			t.Errorf("%s: %q", d, got)
 		}

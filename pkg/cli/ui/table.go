@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Table renders aligned columns, two spaces apart and indented by two. If Width is set, cells are truncated in the middle
-// until the rows fit.
+// Table renders aligned columns, two spaces apart and indented by two. If Width is set, cells are truncated in the
+// middle until the rows fit.
 type Table struct {
 	Header []string
 	Rows   [][]string
@@ -81,7 +81,9 @@ func (t Table) fit() Table {
 	for total() > t.Width {
 		widest := -1
 		for i, h := range t.Header {
-			if !slices.Contains(t.Whole, h) && width[i] > max(least, utf8.RuneCountInString(h)) && (widest < 0 || width[i] > width[widest]) {
+			if !slices.Contains(t.Whole, h) &&
+				width[i] > max(least, utf8.RuneCountInString(h)) &&
+				(widest < 0 || width[i] > width[widest]) {
 				widest = i
 			}
 		}
@@ -121,11 +123,13 @@ func (t Table) String() string {
 		tablewriter.WithConfig(tablewriter.Config{
 			Header: tw.CellConfig{
 				Formatting: tw.CellFormatting{AutoFormat: tw.Off, AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align}, Padding: padding,
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
 			},
 			Row: tw.CellConfig{
 				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align}, Padding: padding,
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
 			},
 		}))
 	table.Header(t.Header)

@@ -37,10 +37,14 @@ func (f *Flags) AddForResize(fl *pflag.FlagSet) {
 func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 	f.addLimits(fl)
 	for kind, what := range map[v1alpha1.VolumeKind]string{
-		v1alpha1.VolumeLog: "transaction logs, which cannot be added later", v1alpha1.VolumeTempDB: "tempdb", v1alpha1.VolumeBackup: "backup files",
+		v1alpha1.VolumeLog:    "transaction logs, which cannot be added later",
+		v1alpha1.VolumeTempDB: "tempdb",
+		v1alpha1.VolumeBackup: "backup files",
 	} {
-		fl.StringVar(&f.typed[kind].size, kind.SizeFlag(), "", "Size of a separate volume for "+what+"; by default none")
-		fl.StringVar(&f.typed[kind].class, kind.SizeFlag()+"-class", "", fmt.Sprintf("StorageClass of the %s volume; by default that of the data volume", kind))
+		fl.StringVar(&f.typed[kind].size, kind.SizeFlag(), "",
+			"Size of a separate volume for "+what+"; by default none")
+		fl.StringVar(&f.typed[kind].class, kind.SizeFlag()+"-class", "",
+			fmt.Sprintf("StorageClass of the %s volume; by default that of the data volume", kind))
 	}
 }
 
@@ -48,7 +52,8 @@ func (f *Flags) addLimits(fl *pflag.FlagSet) {
 	f.typed = map[v1alpha1.VolumeKind]*typed{}
 	for _, kind := range v1alpha1.VolumeKinds() {
 		f.typed[kind] = &typed{}
-		fl.StringVar(&f.typed[kind].maxSize, kind.MaxSizeFlag(), "", fmt.Sprintf("Size up to which each %s volume is expanded automatically", kind))
+		fl.StringVar(&f.typed[kind].maxSize, kind.MaxSizeFlag(), "",
+			fmt.Sprintf("Size up to which each %s volume is expanded automatically", kind))
 	}
 }
 
@@ -78,11 +83,13 @@ func ParseSize(flag, text string) (*resource.Quantity, error) {
 	}
 	q, err := resource.ParseQuantity(text)
 	if err != nil || q.Sign() <= 0 {
-		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" 50Gi", "--%s must be a quantity above zero, got %q", flag, text)
+		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" 50Gi",
+			"--%s must be a quantity above zero, got %q", flag, text)
 	}
 	const mib = 1 << 20
 	if q.Value() < mib && strings.Trim(text, "0123456789.") == "" {
-		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" "+text+"Gi", "--%s %s has no unit, and means bytes", flag, text)
+		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" "+text+"Gi",
+			"--%s %s has no unit, and means bytes", flag, text)
 	}
 	if q.CmpInt64(q.Value()) != 0 { // Kubernetes would write 1.1Gi as 1181116006400m
 		q = *resource.NewQuantity((q.Value()+mib-1)/mib*mib, resource.BinarySI)

@@ -1,10 +1,11 @@
 // Package web serves the pages of the dashboard on loopback, and keeps them current. It only reads.
 //
-// A [Page] turns what it reads into a [View], with html/template. The [Server] puts the view into the layout, and sends it
-// to open tabs as a server-sent event when it has changed. It calls a page's [Look] once for all tabs that show the same
-// address, and not at all while no tab does.
+// A [Page] turns what it reads into a [View], with html/template. The [Server] puts the view into the layout, and sends
+// it to open tabs as a server-sent event when it has changed. It calls a page's [Look] once for all tabs that show the
+// same address, and not at all while no tab does.
 //
-// The script assets/app.js applies an update to the document in place, so that focus, selection and scroll positions stay.
+// The script assets/app.js applies an update to the document in place, so that focus, selection and
+// scroll positions stay.
 // It computes no verdict. Pages steer it with attributes:
 //
 //	id, data-key  identify an element among its siblings, when rows come, go or move

@@ -19,7 +19,8 @@ import (
 const (
 	// lookTimeout limits one call of a Look.
 	lookTimeout = 20 * time.Second
-	// linger is how long a feed outlives its last tab. It bridges a reload, and the time between a document and its stream.
+	// linger is how long a feed outlives its last tab. It bridges a reload, and the time between a
+	// document and its stream.
 	linger = 5 * time.Second
 )
 
@@ -109,7 +110,8 @@ func explain(err error) string {
 	var network net.Error
 	switch {
 	case apierrors.IsUnauthorized(err):
-		return "The API server refuses your credentials, which may have expired. Log in again. If that changes your kubeconfig, restart the dashboard."
+		return "The API server refuses your credentials, which may have expired. Log in again. " +
+			"If that changes your kubeconfig, restart the dashboard."
 	case errors.As(err, &coded) && coded.Hint != "":
 		return status.Brief(err) + " (hint: " + coded.Hint + ")"
 	case errors.As(err, &request): // without its long address
@@ -126,7 +128,8 @@ type feeds struct {
 	byPath map[string]*feed
 }
 
-// join returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed also ends with ctx.
+// join returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
+// also ends with ctx.
 func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()

@@ -15,8 +15,8 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 // guard admits only the browser of the user who started the server.
 type guard struct {
 	port string
-	// token is in the printed address. ticket is in the address that is passed to the browser's process, where other users
-	// of the machine can read it, so it works only once. Both are exchanged for session, the value of the cookie.
+	// token is in the printed address. ticket is in the address that is passed to the browser's process, where other
+	// users of the machine can read it, so it works only once. Both are exchanged for session, the value of the cookie.
 	token, ticket, session string
 	ticketUsed             atomic.Bool
 }
@@ -31,23 +31,36 @@ func (g *guard) cookie() string { return "kubectl-mssql-" + g.port }
 // admit reports whether a request may be served. Otherwise it has written the response.
 func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 	for name, value := range map[string]string{
-		"Content-Security-Policy": policy, "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cache-Control": "no-store",
-		"Cross-Origin-Resource-Policy": "same-origin", "Cross-Origin-Opener-Policy": "same-origin",
+		"Content-Security-Policy":      policy,
+		"X-Content-Type-Options":       "nosniff",
+		"Referrer-Policy":              "no-referrer",
+		"Cache-Control":                "no-store",
+		"Cross-Origin-Resource-Policy": "same-origin",
+		"Cross-Origin-Opener-Policy":   "same-origin",
 	} {
 		w.Header().Set(name, value)
 	}
 	switch {
 	case r.Host != "127.0.0.1:"+g.port && r.Host != "localhost:"+g.port:
-		http.Error(w, "The dashboard responds only at 127.0.0.1:"+g.port+". A forwarded port must have the same number.", http.StatusForbidden)
+		http.Error(w,
+			"The dashboard responds only at 127.0.0.1:"+g.port+". A forwarded port must have the same number.",
+			http.StatusForbidden)
 	case r.Method != http.MethodGet:
 		w.Header().Set("Allow", http.MethodGet)
 		http.Error(w, "The dashboard only shows. It changes nothing.", http.StatusMethodNotAllowed)
 	case g.redeem(r.URL.Query().Get("token")):
-		http.SetCookie(w, &http.Cookie{Name: g.cookie(), Value: g.session, Path: Root, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+		http.SetCookie(w, &http.Cookie{
+			Name:     g.cookie(),
+			Value:    g.session,
+			Path:     Root,
+			HttpOnly: true,
+			SameSite: http.SameSiteLaxMode,
+		})
 		http.Redirect(w, r, withoutToken(r), http.StatusSeeOther)
 	case !g.known(r):
-		http.Error(w, "Open the address that the dashboard printed in your terminal. Its token changes with each start. "+
-			"After that, your bookmarks work in this browser.", http.StatusForbidden)
+		http.Error(w,
+			"Open the address that the dashboard printed in your terminal. Its token changes with each start. "+
+				"After that, your bookmarks work in this browser.", http.StatusForbidden)
 	default:
 		return true
 	}

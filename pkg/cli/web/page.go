@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Root is the address of the fleet, and the prefix of all other addresses. Browsers send a cookie to every port of its host,
-// so the prefix keeps the session's cookie out of the ordinary requests to other local servers.
+// Root is the address of the fleet, and the prefix of all other addresses. Browsers send a cookie to every port of its
+// host, so the prefix keeps the session's cookie out of the ordinary requests to other local servers.
 const Root = "/mssql/"
 
 // Page is one kind of page.
@@ -25,18 +25,19 @@ type Page struct {
 	Title string
 	// Every is the pause between two calls of the Look.
 	Every time.Duration
-	// Open is called when the first tab shows an address, and must not block. ctx ends a few seconds after the last tab has
-	// left. The Look may keep state, because it is never called twice at once.
+	// Open is called when the first tab shows an address, and must not block. ctx ends a few seconds after the last tab
+	// has left. The Look may keep state, because it is never called twice at once.
 	Open func(ctx context.Context, t Target) Look
 	// Style and Script are appended to app.css and app.js, which all pages share. A script must be a block of its own.
 	Style, Script string
 }
 
-// Look reads the cluster and renders a page. ctx has a deadline. After an error the last view stays on the screen, marked as
-// out of date, with the error and the hint of an exit.Error.
+// Look reads the cluster and renders a page. ctx has a deadline. After an error the last view stays on the screen,
+// marked as out of date, with the error and the hint of an exit.Error.
 type Look func(ctx context.Context) (View, error)
 
-// Target is the group or instance that a page shows. For the fleet, Name is empty, and so is Namespace for all namespaces.
+// Target is the group or instance that a page shows. For the fleet, Name is empty, and so is Namespace
+// for all namespaces.
 type Target struct {
 	Namespace, Name string
 	// Self formats commands to copy. They name the namespace and the context.
@@ -70,14 +71,16 @@ var parts string
 // Template renders the body of a page.
 type Template struct{ parsed func() *template.Template }
 
-// MustParse returns a page's template. It is parsed at its first use, which panics if it is invalid: instance managers are the same
-// program, and would keep it in memory. The template may call those of parts.html, its own functions, and size (bytes),
-// seconds (int64), age (a duration) and utc (a time).
+// MustParse returns a page's template. It is parsed at its first use, which panics if it is invalid: instance managers
+// are the same program, and would keep it in memory. The template may call those of parts.html, its own functions, and
+// size (bytes), seconds (int64), age (a duration) and utc (a time).
 func MustParse(text string, own template.FuncMap) Template {
 	return Template{sync.OnceValue(func() *template.Template {
 		t := template.New("page").Funcs(template.FuncMap{
-			"size": humanize.Size, "seconds": humanize.Seconds, "age": humanize.Age,
-			"utc": humanize.RFC3339,
+			"size":    humanize.Size,
+			"seconds": humanize.Seconds,
+			"age":     humanize.Age,
+			"utc":     humanize.RFC3339,
 		}).Funcs(own)
 		return template.Must(template.Must(t.Parse(parts)).Parse(text))
 	})}

@@ -39,14 +39,23 @@ type Server struct {
 	mux   *http.ServeMux
 }
 
-// NewServer creates the server for a port of 127.0.0.1. It reads nothing until a page is requested, and stops when ctx ends.
+// NewServer creates the server for a port of 127.0.0.1. It reads nothing until a page is requested, and
+// stops when ctx ends.
 func NewServer(ctx context.Context, site Site, port int) *Server {
-	s := &Server{ctx: ctx, site: site, guard: newGuard(port), feeds: feeds{byPath: map[string]*feed{}}, mux: http.NewServeMux()}
+	s := &Server{
+		ctx:   ctx,
+		site:  site,
+		guard: newGuard(port),
+		feeds: feeds{byPath: map[string]*feed{}},
+		mux:   http.NewServeMux(),
+	}
 	all := append([]Page{site.Fleet}, site.Pages...)
 	s.asset("app.css", "text/css; charset=utf-8", Stylesheet(all...))
 	s.asset("app.js", "text/javascript; charset=utf-8", scripts(all...))
 	s.asset("icon.svg", "image/svg+xml", icon)
-	s.mux.HandleFunc(Root+"{$}", func(w http.ResponseWriter, r *http.Request) { s.show(w, r, site.Fleet, s.target(site.Namespace, "")) })
+	s.mux.HandleFunc(Root+"{$}", func(w http.ResponseWriter, r *http.Request) {
+		s.show(w, r, site.Fleet, s.target(site.Namespace, ""))
+	})
 	s.mux.HandleFunc(Root+"{namespace}/{name}/{slug...}", s.group)
 	s.mux.HandleFunc(Root, s.notFound)
 	return s
@@ -107,7 +116,8 @@ func (s *Server) group(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) notFound(w http.ResponseWriter, _ *http.Request) {
-	http.Error(w, "There is no such page. The groups and instances are at http://127.0.0.1:"+s.guard.port+Root, http.StatusNotFound)
+	http.Error(w, "There is no such page. The groups and instances are at http://127.0.0.1:"+s.guard.port+Root,
+		http.StatusNotFound)
 }
 
 // show responds with the document of a page or, with the parameter "stream", with its updates.

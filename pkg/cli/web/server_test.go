@@ -33,18 +33,27 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	f := &fixture{text: "first"}
-	page := Page{Title: "Overview", Every: time.Second, Open: func(ctx context.Context, target Target) Look {
-		f.change(func() { f.open++ })
-		context.AfterFunc(ctx, func() { f.change(func() { f.open-- }) })
-		return func(context.Context) (v View, err error) {
-			f.change(func() {
-				f.looks++
-				v, err = View{Body: template.HTML(f.text), Unseen: []string{target.Self.Command("status")}}, f.err
-			})
-			return v, err
-		}
-	}}
-	f.Server = NewServer(t.Context(), Site{Fleet: page, Pages: []Page{page}, Namespace: "prod", Self: cmdline.Program{Name: "kubectl mssql"}}, 8080)
+	page := Page{
+		Title: "Overview",
+		Every: time.Second,
+		Open: func(ctx context.Context, target Target) Look {
+			f.change(func() { f.open++ })
+			context.AfterFunc(ctx, func() { f.change(func() { f.open-- }) })
+			return func(context.Context) (v View, err error) {
+				f.change(func() {
+					f.looks++
+					v, err = View{Body: template.HTML(f.text), Unseen: []string{target.Self.Command("status")}}, f.err
+				})
+				return v, err
+			}
+		},
+	}
+	f.Server = NewServer(t.Context(), Site{
+		Fleet:     page,
+		Pages:     []Page{page},
+		Namespace: "prod",
+		Self:      cmdline.Program{Name: "kubectl mssql"},
+	}, 8080)
 	f.cookie = f.do(http.MethodGet, f.Address(Root), nil).Result().Cookies()[0]
 	return f
 }
@@ -94,27 +103,58 @@ func TestServer_AdmitsOnlyTheUsersBrowser(t *testing.T) {
 			cookie          *http.Cookie
 			want            int
 		}{
-			"the cookie":              {method: "GET", address: origin + page, cookie: f.cookie, want: 200},
-			"localhost":               {method: "GET", address: "http://localhost:8080" + page, cookie: f.cookie, want: 200},
-			"no cookie":               {method: "GET", address: origin + page, cookie: nil, want: 403},
-			"no cookie for a stream":  {method: "GET", address: origin + page + "?stream", cookie: nil, want: 403},
-			"no cookie for an asset":  {method: "GET", address: origin + Root + "app.js", cookie: nil, want: 403},
-			"an empty token":          {method: "GET", address: origin + page + "?token=", cookie: nil, want: 403},
-			"a wrong token":           {method: "GET", address: f.Address(page) + "x", cookie: nil, want: 403},
-			"another run's cookie":    {method: "GET", address: origin + page, cookie: newFixture(t).cookie, want: 403},
-			"a foreign host":          {method: "GET", address: "http://example.com:8080" + page, cookie: f.cookie, want: 403},
-			"a foreign host, a token": {method: "GET", address: strings.Replace(f.Address(page), "127.0.0.1", "example.com", 1), cookie: nil, want: 403},
-			"another port":            {method: "GET", address: "http://127.0.0.1:8081" + page, cookie: f.cookie, want: 403},
-			"POST":                    {method: "POST", address: origin + page, cookie: f.cookie, want: 405},
-			"another namespace":       {method: "GET", address: origin + Root + "test/sales/", cookie: f.cookie, want: 404},
-			"no name of Kubernetes":   {method: "GET", address: origin + Root + "prod/a%2Fb/", cookie: f.cookie, want: 404},
-			"no such page":            {method: "GET", address: origin + page + "other", cookie: f.cookie, want: 404},
+			"the cookie": {method: "GET", address: origin + page, cookie: f.cookie, want: 200},
+			"localhost": {
+				method:  "GET",
+				address: "http://localhost:8080" + page,
+				cookie:  f.cookie,
+				want:    200,
+			},
+			"no cookie":              {method: "GET", address: origin + page, cookie: nil, want: 403},
+			"no cookie for a stream": {method: "GET", address: origin + page + "?stream", cookie: nil, want: 403},
+			"no cookie for an asset": {method: "GET", address: origin + Root + "app.js", cookie: nil, want: 403},
+			"an empty token":         {method: "GET", address: origin + page + "?token=", cookie: nil, want: 403},
+			"a wrong token":          {method: "GET", address: f.Address(page) + "x", cookie: nil, want: 403},
+			"another run's cookie":   {method: "GET", address: origin + page, cookie: newFixture(t).cookie, want: 403},
+			"a foreign host": {
+				method:  "GET",
+				address: "http://example.com:8080" + page,
+				cookie:  f.cookie,
+				want:    403,
+			},
+			"a foreign host, a token": {
+				method:  "GET",
+				address: strings.Replace(f.Address(page), "127.0.0.1", "example.com", 1),
+				cookie:  nil,
+				want:    403,
+			},
+			"another port": {
+				method:  "GET",
+				address: "http://127.0.0.1:8081" + page,
+				cookie:  f.cookie,
+				want:    403,
+			},
+			"POST": {method: "POST", address: origin + page, cookie: f.cookie, want: 405},
+			"another namespace": {
+				method:  "GET",
+				address: origin + Root + "test/sales/",
+				cookie:  f.cookie,
+				want:    404,
+			},
+			"no name of Kubernetes": {
+				method:  "GET",
+				address: origin + Root + "prod/a%2Fb/",
+				cookie:  f.cookie,
+				want:    404,
+			},
+			"no such page": {method: "GET", address: origin + page + "other", cookie: f.cookie, want: 404},
 		} {
 			w := f.do(x.method, x.address, x.cookie)
 			if w.Code != x.want || strings.Contains(w.Body.String(), "first") != (x.want == 200) {
 				t.Errorf("%s: got %d, want %d: %.200s", name, w.Code, x.want, w.Body)
 			}
-			if csp := w.Header().Get("Content-Security-Policy"); !strings.HasPrefix(csp, "default-src 'none'") || strings.Contains(csp, "unsafe") {
+			if csp := w.Header().Get("Content-Security-Policy"); !strings.HasPrefix(csp, "default-src 'none'") ||
+				strings.Contains(csp, "unsafe") {
 				t.Errorf("%s: the policy is %q", name, csp)
 			}
 		}
@@ -124,13 +164,19 @@ func TestServer_AdmitsOnlyTheUsersBrowser(t *testing.T) {
 func TestServer_ExchangesTheTokenForACookie(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	if c := f.cookie; !c.HttpOnly || c.Path != Root || !strings.HasSuffix(c.Name, "8080") || strings.Contains(f.Address(Root), c.Value) {
+	if c := f.cookie; !c.HttpOnly ||
+		c.Path != Root ||
+		!strings.HasSuffix(c.Name, "8080") ||
+		strings.Contains(f.Address(Root), c.Value) {
 		t.Errorf("the cookie is %v", c)
 	}
-	if w := f.do("GET", f.Address(Root+"prod/sales/")+"&x=1", nil); w.Header().Get("Location") != origin+Root+"prod/sales/?x=1" {
+	if w := f.do(
+		"GET", f.Address(Root+"prod/sales/")+"&x=1", nil,
+	); w.Header().Get("Location") != origin+Root+"prod/sales/?x=1" {
 		t.Errorf("the printed address, used again, gives %d %v", w.Code, w.Header())
 	}
-	if first, second := f.do("GET", f.AddressOnce(Root), nil), f.do("GET", f.AddressOnce(Root), nil); first.Code != 303 || second.Code != 403 {
+	if first, second := f.do("GET", f.AddressOnce(Root), nil),
+		f.do("GET", f.AddressOnce(Root), nil); first.Code != 303 || second.Code != 403 {
 		t.Errorf("the address for the browser's process gives %d, and then %d", first.Code, second.Code)
 	}
 }
@@ -167,7 +213,8 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		read, _ := f.tab(t)
-		if got := read(); !strings.Contains(got, `event: page`+"\n"+`data: {"html":"first`) || !strings.Contains(got, "kubectl mssql status -n prod") {
+		if got := read(); !strings.Contains(got, `event: page`+"\n"+`data: {"html":"first`) ||
+			!strings.Contains(got, "kubectl mssql status -n prod") {
 			t.Errorf("at first: %s", got)
 		}
 		for _, step := range []struct {
@@ -178,8 +225,18 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 		}{
 			{text: "first", err: nil, want: `{"age":0,"limit":6000,"trouble":""}`, pages: 0},
 			{text: "second\n\nevent: page", err: nil, want: `second\n\nevent: page`, pages: 1},
-			{text: "lost", err: &net.OpError{Op: "dial", Err: errors.New("refused")}, want: `{"age":1000,"limit":6000,"trouble":"The API server is not responding`, pages: 0},
-			{text: "lost", err: apierrors.NewUnauthorized("no"), want: `{"age":2000,"limit":6000,"trouble":"The API server refuses your credentials`, pages: 0},
+			{
+				text:  "lost",
+				err:   &net.OpError{Op: "dial", Err: errors.New("refused")},
+				want:  `{"age":1000,"limit":6000,"trouble":"The API server is not responding`,
+				pages: 0,
+			},
+			{
+				text:  "lost",
+				err:   apierrors.NewUnauthorized("no"),
+				want:  `{"age":2000,"limit":6000,"trouble":"The API server refuses your credentials`,
+				pages: 0,
+			},
 			{text: "third", err: nil, want: `{"age":0,"limit":6000,"trouble":""}`, pages: 1},
 		} {
 			f.change(func() {
@@ -188,7 +245,8 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 			})
 			time.Sleep(time.Second)
 			if got := read(); !strings.Contains(got, step.want) || strings.Count(got, "event: page\n") != step.pages {
-				t.Errorf("with %q and %v: want %s and %d pages, got %s", step.text, step.err, step.want, step.pages, got)
+				t.Errorf("with %q and %v: want %s and %d pages, got %s",
+					step.text, step.err, step.want, step.pages, got)
 			}
 		}
 	})
@@ -198,7 +256,8 @@ func TestServer_NamesTheFleetAtAWrongAddress(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	for _, path := range []string{Root + "prod/sales/other", Root + "prod/", Root + "prod/Sales/"} {
-		if w := f.do("GET", origin+path, f.cookie); w.Code != http.StatusNotFound || !strings.Contains(w.Body.String(), origin+Root) {
+		if w := f.do("GET", origin+path, f.cookie); w.Code != http.StatusNotFound ||
+			!strings.Contains(w.Body.String(), origin+Root) {
 			t.Errorf("%s: %d %s", path, w.Code, w.Body)
 		}
 	}

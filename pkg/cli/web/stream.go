@@ -10,17 +10,18 @@ import (
 )
 
 const (
-	// patience is how long a look may take before tabs call their picture out of date. It covers an instance manager that
-	// does not respond.
+	// patience is how long a look may take before tabs call their picture out of date. It covers an instance manager
+	// that does not respond.
 	patience = 5 * time.Second
 	// writeTimeout ends the stream of a tab that does not read.
 	writeTimeout = 30 * time.Second
 )
 
-// freshness is the data of the event "state", which follows every look. A tab counts from it by its own clock, so it notices
-// a look that hangs.
+// freshness is the data of the event "state", which follows every look. A tab counts from it by its own clock, so it
+// notices a look that hangs.
 type freshness struct {
-	// Age is the age of the picture, and null if there is none. Beyond Limit it is out of date. Both are in milliseconds.
+	// Age is the age of the picture, and null if there is none. Beyond Limit it is out of date. Both are
+	// in milliseconds.
 	Age     *int64 `json:"age"`
 	Limit   int64  `json:"limit"`
 	Trouble string `json:"trouble"`

@@ -2,7 +2,8 @@ package web
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 
-// Collector returns a copy of a collector that reads the target's namespace, and whose commands name it. It reads no Secret.
+// Collector returns a copy of a collector that reads the target's namespace, and whose commands name it.
+// It reads no Secret.
 func (t Target) Collector(c *status.Collector) *status.Collector {
 	own := *c
 	own.Namespace, own.Self, own.NoSecrets = t.Namespace, t.Self, true

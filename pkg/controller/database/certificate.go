@@ -87,7 +87,12 @@ func fieldOfSecret(from *v1alpha1.DatabaseImportFrom, secret string) string {
 	return "importFrom.additionalCertificateSecretRefs"
 }
 
-func (r *Reconciler) sendCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, there declared.Server, t ag.CertificateTask) error {
+func (r *Reconciler) sendCertificate(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	there declared.Server,
+	t ag.CertificateTask,
+) error {
 	if there.Why != "" {
 		return errors.New(there.Why)
 	}
@@ -100,7 +105,11 @@ func (r *Reconciler) sendCertificate(ctx context.Context, db *v1alpha1.SQLServer
 
 // spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added
 // later. It returns differences.
-func (r *Reconciler) spreadCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) []string {
+func (r *Reconciler) spreadCertificate(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) []string {
 	if !wasImported(db) || s.Group == nil {
 		return nil
 	}

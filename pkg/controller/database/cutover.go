@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The status names a cutover before a replica hears of it, and until that replica has said that it will not recover the database.
+// The status names a cutover before a replica hears of it, and until that replica has said that it will
+// not recover the database.
 // So without one in the status, no replica can have opened the database of an import that follows.
 
 // whileCuttingOver is the delay between polls while the source may be closed.
@@ -39,12 +40,14 @@ func newCutover(p pursuit) cutover {
 // refuseCutover is the result of a cutover of a database that does not follow a source.
 func refuseCutover(db *v1alpha1.SQLServerDatabase, q *v1alpha1.Request) *v1alpha1.LastRequestStatus {
 	return declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonNotFollowing,
-		fmt.Sprintf("database %s does not follow a source; a cutover ends an import with importFrom.follow", db.DatabaseName()))
+		fmt.Sprintf("database %s does not follow a source; a cutover ends an import with importFrom.follow",
+			db.DatabaseName()))
 }
 
 func (c cutover) follows() bool { return !c.withdrawn() && c.db.Spec.ImportFrom.Follow }
 
-// impossible reports whether no replica can have recovered the database. A request counts too, because the status can be out of date.
+// impossible reports whether no replica can have recovered the database. A request counts too, because
+// the status can be out of date.
 func (c cutover) impossible() bool {
 	return c.follows() && c.request == nil && c.status.Import.Cutover == nil
 }
@@ -59,8 +62,10 @@ func (c cutover) begin() (_ outcome, begins bool) {
 	tag := fmt.Sprintf("%.5x", sha256.Sum256([]byte(c.status.ID+"\x00"+c.request.ID)))
 	name := "cutover " + tag
 	i.Cutover = &v1alpha1.ImportCutoverStatus{
-		BackupName: name, RequestedAt: c.now, Undo: tsql.OpenSourceManually(c.status.Database),
-		Statement: tsql.CloseSourceManually(c.status.Database, name, "cutover_"+tag+".trn"),
+		BackupName:  name,
+		RequestedAt: c.now,
+		Undo:        tsql.OpenSourceManually(c.status.Database),
+		Statement:   tsql.CloseSourceManually(c.status.Database, name, "cutover_"+tag+".trn"),
 	}
 	o := c.answer(outcome{restore: c.status, ready: current(c.db)}, &backup.ImportReport{Following: true})
 	o.again = atOnce
@@ -89,7 +94,8 @@ func (c cutover) answer(o outcome, report *backup.ImportReport) outcome {
 	case c.status.Phase != v1alpha1.RestoreRunning:
 		o.request = declared.Answer(c.request, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	case i.Cutover == nil:
-		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason, "the cutover begins when the copy keeps up with its source: "+o.ready.Message)
+		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason,
+			"the cutover begins when the copy keeps up with its source: "+o.ready.Message)
 		o.again = min(o.again, whileWorking)
 	default:
 		if report.Following {
@@ -106,7 +112,8 @@ func (c cutover) waiting(report *backup.ImportReport) string {
 		return "the database is opened once it has the backups that it can reach"
 	}
 	x := c.status.Import.Cutover
-	return fmt.Sprintf("%s"+advice.OnTheSource+", run this statement, and copy its file to the others: %s", cmp.Or(report.Waits, foreign.NoTail(x.BackupName)), x.Statement)
+	return fmt.Sprintf("%s"+advice.OnTheSource+", run this statement, and copy its file to the others: %s",
+		cmp.Or(report.Waits, foreign.NoTail(x.BackupName)), x.Statement)
 }
 
 // settle ends a cutover whose request was removed.

@@ -22,7 +22,8 @@ import (
 
 // An import is a restore, and shares its status and its rules. This file has what differs.
 
-// whileFollowing is the delay between polls of a copy that waits for the next backup, and of an import that waits for a file.
+// whileFollowing is the delay between polls of a copy that waits for the next backup, and of an import
+// that waits for a file.
 const whileFollowing = 10 * time.Second
 
 // beginImport returns the status of an import that is about to start.
@@ -32,8 +33,12 @@ func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Serv
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+s.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
-			ID: fmt.Sprintf("%s-%d", db.UID, db.Generation), Phase: v1alpha1.RestoreRunning, Replica: s.Primary, Database: from.Database, StartedAt: &now,
-			Import: &v1alpha1.DatabaseImportStatus{Request: from.DeepCopy()},
+			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
+			Phase:     v1alpha1.RestoreRunning,
+			Replica:   s.Primary,
+			Database:  from.Database,
+			StartedAt: &now,
+			Import:    &v1alpha1.DatabaseImportStatus{Request: from.DeepCopy()},
 		},
 	}
 }
@@ -45,8 +50,11 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 		return o, nil
 	}
 	t := ag.RestoreTask{
-		Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary, Cancel: p.withdrawn() || p.moved(),
-		Import: &ag.ImportTask{Owner: string(p.db.UID)},
+		Identity: p.status.ID,
+		Name:     p.db.DatabaseName(),
+		Outcome:  ag.RestoreOrdinary,
+		Cancel:   p.withdrawn() || p.moved(),
+		Import:   &ag.ImportTask{Owner: string(p.db.UID)},
 	}
 	if c.request == nil {
 		r.clearFormer(ctx, p, t)
@@ -92,9 +100,14 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 		sources := p.server.ServerSpec().Sources
 		i := slices.IndexFunc(sources, func(s v1alpha1.SourceSpec) bool { return s.Name == from.Source })
 		if i < 0 {
-			return backups.SpecError(fmt.Sprintf("%s has no source %s; its administrator can add that store to spec.sources", p.server.Key.Name, from.Source))
+			return backups.SpecError(fmt.Sprintf(
+				"%s has no source %s; its administrator can add that store to spec.sources",
+				p.server.Key.Name, from.Source,
+			))
 		}
-		credentials, err := backups.ResolveStore(ctx, r.Live, p.db.Namespace, "source "+from.Source, &sources[i].StoreSpec)
+		credentials, err := backups.ResolveStore(
+			ctx, r.Live, p.db.Namespace, "source "+from.Source, &sources[i].StoreSpec,
+		)
 		if err != nil {
 			return err
 		}
@@ -173,7 +186,8 @@ func (p pursuit) reach() string {
 	if i.LastBackup == nil {
 		return "its last backup"
 	}
-	return fmt.Sprintf("%s, which %s finished at %s by its own clock", i.LastBackup.File, i.Server, i.LastBackup.FinishedAt)
+	return fmt.Sprintf("%s, which %s finished at %s by its own clock",
+		i.LastBackup.File, i.Server, i.LastBackup.FinishedAt)
 }
 
 // importing refines the outcome of an import that is running.
@@ -182,8 +196,9 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 	switch {
 	case report.AwaitsFiles:
 		i.Stage = v1alpha1.ImportWaitingForFiles
-		o.ready = declared.No(v1alpha1.ReasonWaitingForUpload, fmt.Sprintf("%s waits for the backup files of database %s; to send them: %s",
-			p.status.Replica, name, advice.For(p.db.Namespace, p.server.Key.Name).ImportDatabase()))
+		o.ready = declared.No(v1alpha1.ReasonWaitingForUpload,
+			fmt.Sprintf("%s waits for the backup files of database %s; to send them: %s",
+				p.status.Replica, name, advice.For(p.db.Namespace, p.server.Key.Name).ImportDatabase()))
 	case report.Following:
 		i.Stage = v1alpha1.ImportFollowing
 		o.step = ""
@@ -192,7 +207,8 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 		p.status.Bytes = p.status.TotalBytes
 		p.status.SecondsLeft = 0
 		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.reach())
-		o.ready = declared.No(v1alpha1.ReasonFollowing, has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
+		o.ready = declared.No(v1alpha1.ReasonFollowing,
+			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
 			o.ready = declared.No(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
 		}
@@ -210,14 +226,18 @@ func (p pursuit) imported(report *backup.ImportReport) outcome {
 	if c := p.status.Import.Cutover; c != nil && report != nil {
 		c.Complete = report.Complete
 		if !c.Complete {
-			loss := "the database was opened without the last backup of its source, so it lacks what was committed there after " + p.reach()
+			loss := "the database was opened without the last backup of its source, " +
+				"so it lacks what was committed there after " + p.reach()
 			p.status.Notes = append([]string{loss}, p.status.Notes[:min(len(p.status.Notes), 19)]...)
 			message += ", without the last backup of its source"
 		}
 	}
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonJoining, message), restore: p.status, found: true, again: atOnce,
-		event: event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
+		ready:   declared.No(v1alpha1.ReasonJoining, message),
+		restore: p.status,
+		found:   true,
+		again:   atOnce,
+		event:   event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
 	}
 }
 

@@ -34,7 +34,13 @@ type importing struct {
 	certified map[string]ag.CertificateTask
 }
 
-func (i *importing) Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (i *importing) Task(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	if t.Certificate == nil {
 		return i.restoring.Task(ctx, key, replica, pod, t)
 	}
@@ -54,7 +60,10 @@ func newImporting(t *testing.T, from v1alpha1.DatabaseImportFrom) *importing {
 	})
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	i.must(i.Get(t.Context(), client.ObjectKey{Namespace: declaredtest.Namespace, Name: "demo"}, g))
-	g.Spec.Sources = []v1alpha1.SourceSpec{{Name: "old", StoreSpec: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "windows"}}}}
+	g.Spec.Sources = []v1alpha1.SourceSpec{{
+		Name:      "old",
+		StoreSpec: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "windows"}},
+	}}
 	i.must(i.Update(t.Context(), g))
 	return i
 }
@@ -73,7 +82,13 @@ func (i *importing) cutover(id string, loss bool) *v1alpha1.SQLServerDatabase {
 	i.change(func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = nil
 		if id != "" {
-			d.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: id, Kind: v1alpha1.RequestCutover, AllowDataLoss: loss}.String()}
+			d.Annotations = map[string]string{
+				v1alpha1.AnnotationRequest: v1alpha1.Request{
+					ID:            id,
+					Kind:          v1alpha1.RequestCutover,
+					AllowDataLoss: loss,
+				}.String(),
+			}
 		}
 	})
 	return i.pass("orders")
@@ -89,7 +104,10 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 
 	i = newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", Path: "sales/", Database: "Sales", TrustNames: true})
 	i.wants(i.pass("orders"), "False", "Importing", "demo-0")
-	if task := i.m.Last().Restore; task.Source.Store.S3.Bucket != "windows" || task.Import.Path != "sales/" || task.Source.Database != "Sales" || !task.Import.TrustNames {
+	if task := i.m.Last().Restore; task.Source.Store.S3.Bucket != "windows" ||
+		task.Import.Path != "sales/" ||
+		task.Source.Database != "Sales" ||
+		!task.Import.TrustNames {
 		t.Errorf("task %+v", task)
 	}
 	if last := i.cutover("a", false).Status.LastRequest; last.Reason != v1alpha1.ReasonNotFollowing {
@@ -101,7 +119,10 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 	d := i.pass("orders")
 	i.wants(d, "True", "AsExpected", "group demo")
 	i.wantsSent("demo-0 restore", "demo-0 database", "demo-1 database")
-	if task := i.m.Last().Database; !task.Imported || !task.Seen || d.Status.Restore.RestoredTo != "" || d.Import().LastBackup.File != "9.trn" {
+	if task := i.m.Last().Database; !task.Imported ||
+		!task.Seen ||
+		d.Status.Restore.RestoredTo != "" ||
+		d.Import().LastBackup.File != "9.trn" {
 		t.Errorf("task %+v, status %+v", task, d.Status.Restore)
 	}
 	i.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonDropped, "it is not on this server")}
@@ -114,7 +135,10 @@ func TestImport_AnObstacleEndsAnUpload(t *testing.T) {
 	i := newImporting(t, from)
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{AwaitsFiles: true}))
 	i.wants(i.pass("orders"), "False", "WaitingForUpload", "kubectl mssql database import demo FILE -n data")
-	i.answer(ag.TaskAnswer{State: ag.TaskRefused, Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Message: "a.bak is empty"}}}})
+	i.answer(ag.TaskAnswer{
+		State:   ag.TaskRefused,
+		Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Message: "a.bak is empty"}}},
+	})
 	i.wants(i.pass("orders"), "False", "ImportFailed", "a.bak is empty")
 	i.wantsSent("demo-0 restore")
 
@@ -127,7 +151,10 @@ func TestImport_AnObstacleEndsAnUpload(t *testing.T) {
 
 func TestImport_CertificateNeedsTheLabel_AndReachesEveryReplica(t *testing.T) {
 	t.Parallel()
-	i := newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", CertificateSecretRef: &v1alpha1.SecretReference{Name: "tde"}})
+	i := newImporting(t, v1alpha1.DatabaseImportFrom{
+		Source:               "old",
+		CertificateSecretRef: &v1alpha1.SecretReference{Name: "tde"},
+	})
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: declaredtest.Namespace, Name: "tde"},
 		Data:       certfiles.SecretData(t, "first"),
@@ -152,7 +179,8 @@ func TestCutover_HasANameOfItsOwn(t *testing.T) {
 	i := newImporting(t, follows)
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{Following: true, Gap: "a log backup is missing"}))
 	d := i.cutover("a", false)
-	if i.wants(d, "False", "ImportGap", "is missing"); d.Import().Cutover != nil || d.Status.LastRequest.Result != v1alpha1.RequestRunning {
+	if i.wants(d, "False", "ImportGap", "is missing"); d.Import().Cutover != nil ||
+		d.Status.LastRequest.Result != v1alpha1.RequestRunning {
 		t.Fatalf("a copy with a gap asks to close its source: %+v, %+v", d.Import().Cutover, d.Status.LastRequest)
 	}
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{Following: true}))
@@ -163,7 +191,9 @@ func TestCutover_HasANameOfItsOwn(t *testing.T) {
 		t.Errorf("a repeated request sends %+v, want the name %s", i.m.Last().Restore.Import.Cutover, first)
 	}
 	d = i.cutover("", false)
-	if d.Import().Cutover != nil || i.m.Last().Restore.Import.Cutover != nil || d.Status.LastRequest.Result != v1alpha1.RequestCancelled {
+	if d.Import().Cutover != nil ||
+		i.m.Last().Restore.Import.Cutover != nil ||
+		d.Status.LastRequest.Result != v1alpha1.RequestCancelled {
 		t.Errorf("after the withdrawal: %+v, %+v", d.Import().Cutover, d.Status.LastRequest)
 	}
 	if i.cutover("c", true).Import().Cutover.BackupName == first || !i.m.Last().Restore.Import.Cutover.AllowDataLoss {
@@ -171,7 +201,9 @@ func TestCutover_HasANameOfItsOwn(t *testing.T) {
 	}
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
 	d = i.pass("orders")
-	if s := d.Status; s.LastRequest.Result != v1alpha1.RequestDone || d.Import().Cutover.Complete || !strings.Contains(strings.Join(s.Restore.Notes, ""), "lacks what was committed") {
+	if s := d.Status; s.LastRequest.Result != v1alpha1.RequestDone ||
+		d.Import().Cutover.Complete ||
+		!strings.Contains(strings.Join(s.Restore.Notes, ""), "lacks what was committed") {
 		t.Errorf("request %+v, notes %q", s.LastRequest, s.Restore.Notes)
 	}
 }
@@ -214,7 +246,9 @@ func TestImport_TrustsNamesOnlyIfAPersonHasAskedForIt(t *testing.T) {
 		"a manifest with the field": {field: true, trusted: true},
 		"--yes of 0.4.0":            {field: true, annotations: map[string]string{reason: ""}},
 		"--trust-names": {
-			field: true, annotations: map[string]string{reason: "", consent: "true"}, trusted: true,
+			field:       true,
+			annotations: map[string]string{reason: "", consent: "true"},
+			trusted:     true,
 		},
 		"the field is removed": {annotations: map[string]string{reason: "", consent: "true"}},
 	} {

@@ -17,8 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The status names a run and its replica before that replica gets the scripts, and only that replica is asked about it. A task
-// without scripts only looks, so the scripts are sent once: when the replica has answered that there is no such database.
+// The status names a run and its replica before that replica gets the scripts, and only that replica is
+// asked about it. A task without scripts only looks, so the scripts are sent once: when the replica has
+// answered that there is no such database.
 
 const (
 	// whileLooking is the delay until the result of a look is fetched.
@@ -34,7 +35,9 @@ func initDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Requ
 	}
 	status := db.Status.Init
 	return db.InitUnfinished() || (q != nil && q.Kind == v1alpha1.RequestInit) ||
-		(len(db.Spec.InitScripts) > 0 && ((status == nil && !db.Status.Found && db.Status.Restore == nil) || (joinAsked(q) && (status == nil || status.ID != q.ID))))
+		(len(db.Spec.InitScripts) > 0 &&
+			((status == nil && !db.Status.Found && db.Status.Restore == nil) ||
+				(joinAsked(q) && (status == nil || status.ID != q.ID))))
 }
 
 func joinAsked(q *v1alpha1.Request) bool { return q != nil && q.Kind == v1alpha1.RequestJoin }
@@ -50,7 +53,12 @@ type initPass struct {
 }
 
 // initialize takes spec.initScripts one step further.
-func (r *Reconciler) initialize(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) (time.Duration, error) {
+func (r *Reconciler) initialize(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	q *v1alpha1.Request,
+) (time.Duration, error) {
 	p := &initPass{r: r, db: db, server: s, request: q}
 	o, hindered := hindrance(db, s)
 	var err error
@@ -63,7 +71,10 @@ func (r *Reconciler) initialize(ctx context.Context, db *v1alpha1.SQLServerDatab
 		if joinAsked(q) {
 			o = p.begin(q.ID)
 		}
-	case joinAsked(q) && q.ID != db.Status.Init.ID && db.Status.Init.Phase == v1alpha1.InitRunning && needsPerson(current(db)):
+	case joinAsked(q) &&
+		q.ID != db.Status.Init.ID &&
+		db.Status.Init.Phase == v1alpha1.InitRunning &&
+		needsPerson(current(db)):
 		o = p.begin(q.ID) // the consent to create the database
 	default:
 		p.status = *db.Status.Init
@@ -84,7 +95,8 @@ func (r *Reconciler) initialize(ctx context.Context, db *v1alpha1.SQLServerDatab
 // begin returns the status of a run on the primary. Any other ID than the object's UID is that of a person's request.
 func (p *initPass) begin(id string) outcome {
 	p.status = v1alpha1.DatabaseInitStatus{ID: id, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
-	return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.server.Primary, atOnce)
+	return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.server.Primary,
+		atOnce)
 }
 
 func (p *initPass) outcome(reason, message string, again time.Duration) outcome {
@@ -112,14 +124,19 @@ func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, er
 	if init.MasterKey != "" {
 		kind = ag.TaskInitWithKey
 	}
-	return there.Ask(ctx, p.r.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{Kind: kind, Database: &t, Init: &init})
+	return there.Ask(ctx, p.r.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
+		Kind:     kind,
+		Database: &t,
+		Init:     &init,
+	})
 }
 
 // pursue asks how far the run is, and starts it if it has not begun.
 func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 	withdrawn := len(p.db.Spec.InitScripts) == 0
 	if p.moved() && p.db.Status.Found && p.status.ID == string(p.db.UID) && p.status.Phase == v1alpha1.InitRunning {
-		return p.begin(p.status.ID), nil // the database existed, so no script was sent; and a secondary may not be readable
+		// the database existed, so no script was sent; and a secondary may not be readable
+		return p.begin(p.status.ID), nil
 	}
 	a, err := p.ask(ctx, ag.InitTask{Stop: withdrawn})
 	report := cmp.Or(a.Init, &ag.InitReport{})
@@ -127,22 +144,30 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || (err != nil && p.moved())):
 		return p.end(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
-		o := p.end(v1alpha1.InitDone, true, fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
+		o := p.end(v1alpha1.InitDone, true,
+			fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
 		if current(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
-			o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseInitialized, message: o.ready.Message}
+			o.event = event{
+				kind:    corev1.EventTypeNormal,
+				reason:  v1alpha1.EventDatabaseInitialized,
+				message: o.ready.Message,
+			}
 		}
 		return o, nil
 	case report.State == ag.InitForeign && report.Empty && declares(p.server, p.db.DatabaseName()):
-		o := p.outcome(v1alpha1.ReasonInitBlocked, fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
-			"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to use it as it is",
-			p.db.DatabaseName(), p.server.Key.Name), declared.AfterFailure)
+		o := p.outcome(v1alpha1.ReasonInitBlocked,
+			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
+				"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to "+
+				"use it as it is",
+				p.db.DatabaseName(), p.server.Key.Name), declared.AfterFailure)
 		o.found = true
 		return o, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
 		return p.end(v1alpha1.InitSkipped, true, "database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished:
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
-		return p.failed(failure(p.db, *report, p.r.changed(ctx, p.db, report, report.Started-1)) + " on " + p.status.Replica), nil
+		return p.failed(failure(p.db, *report, p.r.changed(ctx, p.db, report, report.Started-1)) + " on " +
+			p.status.Replica), nil
 	case report.State == ag.InitAbsent && p.status.Phase == v1alpha1.InitFailed:
 		return p.failed("the init scripts did not finish, and " + p.status.Replica + " no longer has the database"), nil
 	case report.State == ag.InitAbsent && p.moved():
@@ -166,11 +191,15 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 		if p.db.Spec.MasterKeyPasswordSecretRef != nil {
 			what = "create a master key before init scripts"
 		}
-		return p.outcome(v1alpha1.ReasonInitBlocked, fmt.Sprintf("%s runs an older instance manager, which cannot %s; to update it: %s",
-			p.status.Replica, what, advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)), declared.AfterFailure)
+		return p.outcome(v1alpha1.ReasonInitBlocked,
+			fmt.Sprintf("%s runs an older instance manager, which cannot %s; to update it: %s",
+				p.status.Replica, what, advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)),
+			declared.AfterFailure)
 	case err != nil && p.moved():
-		return p.outcome(v1alpha1.ReasonInitFailed, fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, so it is not known how far they came. %s",
-			p.status.Replica, wayOut(p.db, p.moved())), 3*whileWorking)
+		return p.outcome(v1alpha1.ReasonInitFailed,
+			fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, "+
+				"so it is not known how far they came. %s",
+				p.status.Replica, wayOut(p.db, p.moved())), 3*whileWorking)
 	case err == nil && a.State == ag.TaskRunning && a.Step == ag.StepBeginning:
 		// Every look starts as a running task, so keep the condition until there is a result.
 		return outcome{ready: c, step: p.db.Status.Step, again: whileLooking, stale: true}
@@ -180,7 +209,8 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 		o.percent = a.Percent
 		return o
 	case err == nil && a.State == ag.TaskDone: // the next look has the result
-		return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, whileLooking)
+		return p.outcome(v1alpha1.ReasonInitializing,
+			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, whileLooking)
 	}
 	o := told(a, err, p.server, task(p.db, p.server))
 	o.found = false
@@ -216,10 +246,16 @@ func (p *initPass) failed(what string) outcome {
 func (p *initPass) again(ctx context.Context) (outcome, error) {
 	q, name := p.request, p.db.DatabaseName()
 	answer := func(result, message string) outcome {
-		return outcome{ready: current(p.db), again: whileLooking, stale: true, request: declared.Answer(q, result, "", message)}
+		return outcome{
+			ready:   current(p.db),
+			again:   whileLooking,
+			stale:   true,
+			request: declared.Answer(q, result, "", message),
+		}
 	}
 	if !p.db.InitUnfinished() || q.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
-		return answer(v1alpha1.RequestRefused, "the request does not name an unfinished run of init scripts, so database "+name+" was not dropped"), nil
+		return answer(v1alpha1.RequestRefused,
+			"the request does not name an unfinished run of init scripts, so database "+name+" was not dropped"), nil
 	}
 	if _, why, err := p.r.initTask(ctx, p.db); err != nil || why != "" {
 		return answer(v1alpha1.RequestRefused, why), err
@@ -229,16 +265,22 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 	message := "the unfinished database " + name + " is gone from " + p.status.Replica
 	switch {
 	case err != nil && p.moved() && (q.At == nil || p.r.Clock.Since(q.At.Time) >= silentReplicaPatience):
-		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s", p.status.Replica, name)
+		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
+			p.status.Replica, name)
 	case err != nil:
-		return answer(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil //nolint:nilerr // the answer tells it
+		return answer(
+			v1alpha1.RequestRunning,
+			"waiting for "+p.status.Replica+" to respond",
+		), nil //nolint:nilerr // the answer tells it
 	case a.State == ag.TaskRunning, a.State == ag.TaskRefused && !tasks.TooOld(a, nil):
 		return answer(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
 	case a.Error != nil:
 		_, why := ag.PersonNeeded(a.Error.Error())
 		return answer(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
-	case a.Init == nil || (a.Init.State != ag.InitAbsent && a.Init.Run != q.ID): // the run of this request: the cache was behind
-		return answer(v1alpha1.RequestRefused, "database "+name+" is not the unfinished one any more, so it was not dropped"), nil
+	// the run of this request: the cache was behind
+	case a.Init == nil || (a.Init.State != ag.InitAbsent && a.Init.Run != q.ID):
+		return answer(v1alpha1.RequestRefused,
+			"database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
 	o := p.begin(q.ID)
 	message += "; the init scripts start again on " + p.server.Primary

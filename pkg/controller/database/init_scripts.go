@@ -29,7 +29,10 @@ func contents(scripts []script) (all []ag.InitScript) {
 }
 
 // initTask returns the task that runs the scripts. why says what keeps them from running.
-func (r *Reconciler) initTask(ctx context.Context, db *v1alpha1.SQLServerDatabase) (t ag.InitTask, why string, err error) {
+func (r *Reconciler) initTask(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+) (t ag.InitTask, why string, err error) {
 	scripts, why, err := r.scripts(ctx, db)
 	t.Scripts = contents(scripts)
 	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
@@ -39,7 +42,10 @@ func (r *Reconciler) initTask(ctx context.Context, db *v1alpha1.SQLServerDatabas
 }
 
 // scripts reads and checks all init scripts. why says what keeps them from running.
-func (r *Reconciler) scripts(ctx context.Context, db *v1alpha1.SQLServerDatabase) (all []script, why string, err error) {
+func (r *Reconciler) scripts(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+) (all []script, why string, err error) {
 	size := 0
 	for i, ref := range db.Spec.InitScripts {
 		content, why, err := r.content(ctx, db.Namespace, ref)
@@ -48,7 +54,8 @@ func (r *Reconciler) scripts(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		}
 		size += len(content)
 		if size > initscript.MostBytes {
-			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead", humanize.Size(initscript.MostBytes)), nil
+			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead",
+				humanize.Size(initscript.MostBytes)), nil
 		}
 		s, refusal := initscript.Read(db.DatabaseName(), content)
 		if refusal != nil {
@@ -60,7 +67,11 @@ func (r *Reconciler) scripts(ctx context.Context, db *v1alpha1.SQLServerDatabase
 }
 
 // content reads a script from the API server: the cache has only the operator's own objects.
-func (r *Reconciler) content(ctx context.Context, namespace string, ref v1alpha1.InitScript) (content []byte, why string, err error) {
+func (r *Reconciler) content(
+	ctx context.Context,
+	namespace string,
+	ref v1alpha1.InitScript,
+) (content []byte, why string, err error) {
 	const noKey = "there is no such key"
 	if key := ref.SecretKeyRef; key != nil {
 		data, why, err := declared.UsableSecret(ctx, r.Client, r.Live, namespace, key.Name, key.Key)
@@ -100,11 +111,22 @@ func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 
 // meanings explain frequent messages of SQL Server, whose own texts can quote the script.
 var meanings = map[int32]string{
-	102: "incorrect syntax", 105: "unclosed quotation mark", 111: "the statement must be the first of its batch; add GO", 156: "incorrect syntax",
-	207: "unknown column", 208: "unknown object", 515: "NULL is not allowed", 547: "a constraint is violated", 2601: "duplicate key", 2627: "duplicate key",
-	2714: "the object exists", 2812: "unknown procedure", 15007: "unknown login; a SQLServerLogin creates its user after the scripts",
-	15578: "the database has a master key already", tsql.MsgKeyTrigger: "a DDL trigger from the database model may read the password",
-	262: noRights, 916: noRights, 4834: noRights, 15247: noRights,
+	102:                "incorrect syntax",
+	105:                "unclosed quotation mark",
+	111:                "the statement must be the first of its batch; add GO",
+	156:                "incorrect syntax",
+	207:                "unknown column",
+	208:                "unknown object",
+	515:                "NULL is not allowed",
+	547:                "a constraint is violated",
+	2601:               "duplicate key",
+	2627:               "duplicate key",
+	2714:               "the object exists",
+	2812:               "unknown procedure",
+	15007:              "unknown login; a SQLServerLogin creates its user after the scripts",
+	15578:              "the database has a master key already",
+	tsql.MsgKeyTrigger: "a DDL trigger from the database model may read the password",
+	262:                noRights, 916: noRights, 4834: noRights, 15247: noRights,
 }
 
 const noRights = "init scripts have no rights outside of their database"
@@ -137,7 +159,8 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	case ag.InitTimeout:
 		return fmt.Sprintf("%s was stopped after an hour, in the batch at line %d", name, f.Line)
 	case ag.InitUnrecorded:
-		return fmt.Sprintf("%s has ended, but the operator cannot record that in the database, which may be read-only or have a DDL trigger that refuses it: %s", name, msg)
+		return fmt.Sprintf("%s has ended, but the operator cannot record that in the database, "+
+			"which may be read-only or have a DDL trigger that refuses it: %s", name, msg)
 	case ag.InitNoMasterKey:
 		return "no init script has started, because creating the master key failed with " + msg
 	case ag.InitError:
@@ -145,7 +168,8 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	return fmt.Sprintf("%s failed at line %d with %s", name, f.Line, msg)
 }
 
-// wayOut says what a person can do. After the primary has moved, the database is on a replica from which it cannot join.
+// wayOut says what a person can do. After the primary has moved, the database is on a replica from which
+// it cannot join.
 func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
 	keep := "To use the database as it is, remove spec.initScripts."
 	if moved {
@@ -155,22 +179,32 @@ func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
 		advice.For(db.Namespace, db.Spec.ServerRef.Name).InitAgain(db.DatabaseName())
 }
 
-// initDifferences compares the scripts with those that the database has recorded. A script that cannot be read is none: it is
-// not needed any more.
-func (r *Reconciler) initDifferences(ctx context.Context, db *v1alpha1.SQLServerDatabase, report *ag.InitReport) (differences []string) {
+// initDifferences compares the scripts with those that the database has recorded. A script that cannot be read is none:
+// it is not needed any more.
+func (r *Reconciler) initDifferences(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	report *ag.InitReport,
+) (differences []string) {
 	switch {
 	case report == nil:
 		return nil
 	case report.State == ag.InitKept:
-		return []string{fmt.Sprintf("the database is used although only %d of its init scripts have ended", report.Ended)}
+		return []string{
+			fmt.Sprintf("the database is used although only %d of its init scripts have ended", report.Ended),
+		}
 	case report.State == ag.InitForeign && len(db.Spec.InitScripts) > 0:
-		return []string{"the init scripts have not run, because they run only in a database that the operator has just created, and this one existed, was restored or was imported"}
+		return []string{
+			"the init scripts have not run, because they run only in a database that the operator has just created, " +
+				"and this one existed, was restored or was imported",
+		}
 	case report.State != ag.InitFinished:
 		return nil
 	}
 	for i := range db.Spec.InitScripts {
 		if i >= len(report.Digests) {
-			differences = append(differences, scriptName(db, i)+" was added after the database was created, and does not run")
+			differences = append(differences,
+				scriptName(db, i)+" was added after the database was created, and does not run")
 			continue
 		}
 		if r.changed(ctx, db, report, i) {

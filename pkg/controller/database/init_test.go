@@ -21,7 +21,10 @@ func scripted(t *testing.T, labels map[string]string, change ...func(*v1alpha1.S
 	t.Helper()
 	db := database("orders", change...)
 	db.Spec.InitScripts = []v1alpha1.InitScript{{SecretKeyRef: &v1alpha1.ScriptKey{Name: "s", Key: "a.sql"}}}
-	w := newWorld(t, db, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "s", Labels: labels}, Data: map[string][]byte{"a.sql": []byte("SELECT 1")}})
+	w := newWorld(t, db, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "s", Labels: labels},
+		Data:       map[string][]byte{"a.sql": []byte("SELECT 1")},
+	})
 	w.Live = w.Client
 	return w
 }
@@ -71,7 +74,9 @@ func TestInit_TheStatusNamesTheReplicaBeforeItGetsTheScripts(t *testing.T) {
 	}
 	finished := ag.InitReport{State: ag.InitFinished, Digests: []string{"another"}}
 	w.wants(w.reports(finished), "False", "Joining", "have ended")
-	if d := w.reports(finished); w.m.Last().Kind != ag.TaskDatabase || !w.last().Seen || !strings.Contains(strings.Join(d.Status.Differences, ""), "has changed") {
+	if d := w.reports(finished); w.m.Last().Kind != ag.TaskDatabase ||
+		!w.last().Seen ||
+		!strings.Contains(strings.Join(d.Status.Differences, ""), "has changed") {
 		t.Errorf("%+v, asked %+v", d.Status, w.m.Last())
 	}
 }
@@ -80,7 +85,8 @@ func TestInit_ASecretNeedsTheLabel(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, nil)
 	w.step()
-	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "kubectl label secret s -n data"); w.sentScripts() {
+	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
+		"kubectl label secret s -n data"); w.sentScripts() {
 		t.Error("the script was sent")
 	}
 }
@@ -90,7 +96,9 @@ func TestInit_ADatabaseThatExistsGetsADifference(t *testing.T) {
 	w := scripted(t, usable)
 	w.step()
 	w.reports(ag.InitReport{State: ag.InitForeign})
-	if d := w.reports(ag.InitReport{State: ag.InitForeign}); w.sentScripts() || len(d.Status.Differences) != 1 || d.Status.Init.Phase != v1alpha1.InitSkipped {
+	if d := w.reports(ag.InitReport{State: ag.InitForeign}); w.sentScripts() ||
+		len(d.Status.Differences) != 1 ||
+		d.Status.Init.Phase != v1alpha1.InitSkipped {
 		t.Errorf("%+v", d.Status)
 	}
 }
@@ -98,16 +106,29 @@ func TestInit_ADatabaseThatExistsGetsADifference(t *testing.T) {
 func TestInit_ACorrectedScriptIsNotBlamed(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, usable, failedRun(nil))
-	d := w.reports(ag.InitReport{State: ag.InitUnfinished, Run: "run", Started: 1, Digests: []string{"another"}, Failure: &ag.InitFailure{Cause: ag.InitError, Line: 7}})
+	d := w.reports(ag.InitReport{
+		State:   ag.InitUnfinished,
+		Run:     "run",
+		Started: 1,
+		Digests: []string{"another"},
+		Failure: &ag.InitFailure{Cause: ag.InitError, Line: 7},
+	})
 	w.wants(d, "False", "InitFailed", "init script 1 (as it was before it was changed) failed at line 7")
 }
 
 func TestInit_AFailedRunIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, usable, failedRun(nil))
-	d := w.reports(ag.InitReport{State: ag.InitUnfinished, Run: "run", Started: 1, Failure: &ag.InitFailure{Cause: ag.InitError, Line: 7, Msg: 208}})
+	d := w.reports(ag.InitReport{
+		State:   ag.InitUnfinished,
+		Run:     "run",
+		Started: 1,
+		Failure: &ag.InitFailure{Cause: ag.InitError, Line: 7, Msg: 208},
+	})
 	w.wants(d, "False", "InitFailed", "init script 1 (key a.sql of Secret s) failed at line 7 with Msg 208")
-	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitFailed", "no longer has"); w.sentScripts() {
+	if w.wants(
+		w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitFailed", "no longer has",
+	); w.sentScripts() {
 		t.Error("the script was sent")
 	}
 }
@@ -119,10 +140,16 @@ func TestInit_ARequestMustNameTheRunAndFindItUnfinished(t *testing.T) {
 		found  ag.InitState
 		result string
 		asked  int
-	}{{target: "earlier", found: ag.InitAbsent, result: v1alpha1.RequestRefused, asked: 0}, {target: "run", found: ag.InitFinished, result: v1alpha1.RequestRefused, asked: 1}, {target: "run", found: ag.InitAbsent, result: v1alpha1.RequestDone, asked: 1}} {
+	}{
+		{target: "earlier", found: ag.InitAbsent, result: v1alpha1.RequestRefused, asked: 0},
+		{target: "run", found: ag.InitFinished, result: v1alpha1.RequestRefused, asked: 1},
+		{target: "run", found: ag.InitAbsent, result: v1alpha1.RequestDone, asked: 1},
+	} {
 		w := scripted(t, usable, failedRun(&v1alpha1.Request{ID: "q", Kind: v1alpha1.RequestInit, Target: x.target}))
 		d := w.reports(ag.InitReport{State: x.found})
-		if d.Status.LastRequest.Result != x.result || len(w.m.Asked) != x.asked || (d.Status.Init.ID == "q") != (x.result == v1alpha1.RequestDone) {
+		if d.Status.LastRequest.Result != x.result ||
+			len(w.m.Asked) != x.asked ||
+			(d.Status.Init.ID == "q") != (x.result == v1alpha1.RequestDone) {
 			t.Errorf("%+v: %+v, %+v", x, d.Status.LastRequest, d.Status.Init)
 		}
 	}

@@ -27,7 +27,10 @@ type keyOutcome struct {
 }
 
 // masterKeyPassword reads the Secret of the spec. version changes with it, and why says what keeps it from being used.
-func (r *Reconciler) masterKeyPassword(ctx context.Context, db *v1alpha1.SQLServerDatabase) (_ ag.Password, version, why string, _ error) {
+func (r *Reconciler) masterKeyPassword(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+) (_ ag.Password, version, why string, _ error) {
 	name := db.Spec.MasterKeyPasswordSecretRef.Name
 	secret, why, err := declared.Usable(ctx, r.Client, r.Live, db.Namespace, name, v1alpha1.MasterKeyPasswordKey)
 	if err != nil || why != "" {
@@ -42,7 +45,13 @@ func (r *Reconciler) masterKeyPassword(ctx context.Context, db *v1alpha1.SQLServ
 }
 
 // withMasterKey adds the master key to the outcome of a database task that has ended. seen is that task's report.
-func (r *Reconciler) withMasterKey(ctx context.Context, o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, seen *ag.MasterKeyReport) outcome {
+func (r *Reconciler) withMasterKey(
+	ctx context.Context,
+	o outcome,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	seen *ag.MasterKeyReport,
+) outcome {
 	o.key = (&keyOutcome{})
 	if !o.found {
 		return o
@@ -62,17 +71,26 @@ func (r *Reconciler) withMasterKey(ctx context.Context, o outcome, db *v1alpha1.
 	return o
 }
 
-// masterKey has the primary prove the password, and only then gives it to the secondaries. It sends no task while nothing has changed
-// since that last succeeded.
-func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, seen *ag.MasterKeyReport) (keyOutcome, error) {
+// masterKey has the primary prove the password, and only then gives it to the secondaries. It sends no task while
+// nothing has changed since that last succeeded.
+func (r *Reconciler) masterKey(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	seen *ag.MasterKeyReport,
+) (keyOutcome, error) {
 	password, version, why, err := r.masterKeyPassword(ctx, db)
 	if err != nil || why != "" {
-		return keyOutcome{ready: declared.No(v1alpha1.ReasonMasterKeyBlocked, "cannot read the password of the master key: "+why)}, err
+		return keyOutcome{
+			ready: declared.No(v1alpha1.ReasonMasterKeyBlocked, "cannot read the password of the master key: "+why),
+		}, err
 	}
 	var secondaries []declared.Server
 	state := []string{version, s.Primary, s.Pod.UID, fmt.Sprint(s.Epoch), declared.MissingPasswords(s.Group)}
 	if s.Group != nil {
-		for _, replica := range slices.DeleteFunc(dataReplicas(s.Group), func(name string) bool { return name == s.Primary }) {
+		for _, replica := range slices.DeleteFunc(dataReplicas(s.Group), func(name string) bool {
+			return name == s.Primary
+		}) {
 			there, err := s.On(ctx, r.Client, replica)
 			if err != nil {
 				return keyOutcome{}, err
@@ -117,7 +135,12 @@ func flawNote(password ag.Password) string {
 	return "; the password in the Secret " + flaw + ", which counts as part of it"
 }
 
-func (r *Reconciler) sendMasterKey(ctx context.Context, db *v1alpha1.SQLServerDatabase, there declared.Server, t ag.MasterKeyTask) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
+func (r *Reconciler) sendMasterKey(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	there declared.Server,
+	t ag.MasterKeyTask,
+) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
 	cannot := "cannot store the password of the master key on " + there.Primary + ": "
 	if there.Why != "" {
 		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+there.Why))
@@ -125,8 +148,9 @@ func (r *Reconciler) sendMasterKey(ctx context.Context, db *v1alpha1.SQLServerDa
 	a, err := there.Ask(ctx, r.Tasks, db, "/master-key", ag.Task{Kind: ag.TaskMasterKey, MasterKey: &t})
 	switch e := cmp.Or(a.Error, &ag.Error{Message: "it gave no reason"}); {
 	case tasks.TooOld(a, err):
-		return nil, new(declared.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("%s runs an older instance manager, which does not know master keys; to update it: %s",
-			there.Primary, advice.For(db.Namespace, there.Key.Name).RestartReplica(there.Primary))))
+		return nil, new(declared.No(v1alpha1.ReasonManagerOutdated,
+			fmt.Sprintf("%s runs an older instance manager, which does not know master keys; to update it: %s",
+				there.Primary, advice.For(db.Namespace, there.Key.Name).RestartReplica(there.Primary))))
 	case err != nil:
 		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+err.Error()))
 	case a.State == ag.TaskDone:
@@ -135,7 +159,8 @@ func (r *Reconciler) sendMasterKey(ctx context.Context, db *v1alpha1.SQLServerDa
 		_, message := ag.PersonNeeded(e.Message)
 		return nil, new(declared.No(v1alpha1.ReasonMasterKeyBlocked, message))
 	case e.Kind == ag.ErrMsg:
-		return nil, new(declared.No(v1alpha1.ReasonMasterKeyPasswordMissing, cannot+e.Error()+"; the operator tries again every minute, and after a failover"))
+		return nil, new(declared.No(v1alpha1.ReasonMasterKeyPasswordMissing,
+			cannot+e.Error()+"; the operator tries again every minute, and after a failover"))
 	default:
 		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+e.Error()))
 	}

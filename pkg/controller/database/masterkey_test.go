@@ -34,17 +34,29 @@ func declaresKey(d *v1alpha1.SQLServerDatabase) {
 }
 
 func keySecret(password string, labels map[string]string) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "key", Labels: labels}, Data: map[string][]byte{v1alpha1.MasterKeyPasswordKey: []byte(password)}}
+	return &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "key", Labels: labels},
+		Data:       map[string][]byte{v1alpha1.MasterKeyPasswordKey: []byte(password)},
+	}
 }
 
 func replicaPod(name, uid string) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID(uid)}, Status: corev1.PodStatus{PodIP: "127.0.0.1"}}
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID(uid)},
+		Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
+	}
 }
 
 func newKeyWorld(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *keyWorld {
 	t.Helper()
 	w := &keyWorld{key: ag.MasterKeyReport{Family: "F", Grouped: true, Modified: "1"}}
-	w.world = newWorld(t, database("orders", append(change, declaresKey)...), keySecret("\ufeff"+keyPassword+"\r\n", usable), replicaPod("demo-1", "1"), replicaPod("demo-2", "2"))
+	w.world = newWorld(
+		t,
+		database("orders", append(change, declaresKey)...),
+		keySecret("\ufeff"+keyPassword+"\r\n", usable),
+		replicaPod("demo-1", "1"),
+		replicaPod("demo-2", "2"),
+	)
 	w.Live = w.Client
 	w.Tasks = w
 	return w
@@ -57,7 +69,10 @@ func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 			return a, nil
 		}
 		if !t.MasterKey.Copy && t.MasterKey.Password != keyPassword {
-			return ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonMasterKeyBlocked, "it does not open")}, nil
+			return ag.TaskAnswer{
+				State: ag.TaskFailed,
+				Error: ag.NeedPerson(ag.ReasonMasterKeyBlocked, "it does not open"),
+			}, nil
 		}
 	}
 	return ag.TaskAnswer{State: ag.TaskDone, MasterKey: new(w.key)}, nil
@@ -77,10 +92,15 @@ func (w *keyWorld) sends(to string, status metav1.ConditionStatus, reason, text 
 	d := w.step()
 	w.wants(d, "True", "AsExpected", "")
 	c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady)
-	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, text) || !slices.Equal(w.got, strings.Fields(to)) {
+	if c == nil ||
+		c.Status != status ||
+		c.Reason != reason ||
+		!strings.Contains(c.Message, text) ||
+		!slices.Equal(w.got, strings.Fields(to)) {
 		w.t.Errorf("sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
 	}
-	if all, _ := json.Marshal(d); strings.Contains(string(all), "Passw0rd") || (status == "False") != (len(d.Status.Differences) == 1) {
+	if all, _ := json.Marshal(d); strings.Contains(string(all), "Passw0rd") ||
+		(status == "False") != (len(d.Status.Differences) == 1) {
 		w.t.Errorf("the object is %s", all)
 	}
 	return d
@@ -108,7 +128,11 @@ func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 		},
 		func() {
 			group(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncryptionKeysInSync, Reason: v1alpha1.ReasonMasterKeyPasswordMissing, Message: "demo-1"}}
+				g.Status.Conditions = []metav1.Condition{{
+					Type:    v1alpha1.ConditionEncryptionKeysInSync,
+					Reason:  v1alpha1.ReasonMasterKeyPasswordMissing,
+					Message: "demo-1",
+				}}
 			})
 		},
 	} {
@@ -123,7 +147,9 @@ func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 	w.got = nil
 	w.must(w.Update(t.Context(), d))
 	d = w.step()
-	if meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady) != nil || d.Status.MasterKeyChecked != "" || len(w.got) > 0 {
+	if meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady) != nil ||
+		d.Status.MasterKeyChecked != "" ||
+		len(w.got) > 0 {
 		t.Errorf("without the field: %+v, sent to %q", d.Status, w.got)
 	}
 }
@@ -147,7 +173,9 @@ func TestMasterKey_OnlyAProvenPasswordOfAUsableSecretReachesSecondaries(t *testi
 func TestMasterKey_AReplicaThatFailsHoldsNoOtherUp(t *testing.T) {
 	t.Parallel()
 	w := newKeyWorld(t)
-	w.faults = map[string]ag.TaskAnswer{"demo-1": {State: ag.TaskRefused, Error: &ag.Error{Message: advice.TooOldForTask}}}
+	w.faults = map[string]ag.TaskAnswer{
+		"demo-1": {State: ag.TaskRefused, Error: &ag.Error{Message: advice.TooOldForTask}},
+	}
 	w.sends(everyReplica, "False", "ManagerOutdated", "restart demo demo-1")
 	w.faults["demo-1"] = ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: 976}}
 	w.sends(everyReplica, "False", "MasterKeyPasswordMissing", "Msg 976")
@@ -169,13 +197,16 @@ func TestMasterKey_InitScriptsWaitForItsSecretAndNeedANewKindOfTask(t *testing.T
 	t.Parallel()
 	w := scripted(t, usable, declaresKey)
 	w.step()
-	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "no Secret key"); w.sentScripts() {
+	if w.wants(
+		w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "no Secret key",
+	); w.sentScripts() {
 		t.Error("the scripts were sent")
 	}
 	if err := w.Create(t.Context(), keySecret(keyPassword, usable)); err != nil {
 		t.Fatal(err)
 	}
-	if w.reports(ag.InitReport{State: ag.InitAbsent}); w.m.Last().Kind != ag.TaskInitWithKey || w.m.Last().Init.MasterKey != keyPassword {
+	if w.reports(ag.InitReport{State: ag.InitAbsent}); w.m.Last().Kind != ag.TaskInitWithKey ||
+		w.m.Last().Init.MasterKey != keyPassword {
 		t.Errorf("asked %+v", w.m.Last())
 	}
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: advice.TooOldForTask}}
@@ -185,11 +216,14 @@ func TestMasterKey_InitScriptsWaitForItsSecretAndNeedANewKindOfTask(t *testing.T
 func TestMasterKey_ItsPasswordIsNoInitScript(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, keySecret(keyPassword, usable), database("orders", func(d *v1alpha1.SQLServerDatabase) {
-		d.Spec.InitScripts = []v1alpha1.InitScript{{SecretKeyRef: &v1alpha1.ScriptKey{Name: "key", Key: v1alpha1.MasterKeyPasswordKey}}}
+		d.Spec.InitScripts = []v1alpha1.InitScript{{
+			SecretKeyRef: &v1alpha1.ScriptKey{Name: "key", Key: v1alpha1.MasterKeyPasswordKey},
+		}}
 	}))
 	w.Live = w.Client
 	w.step()
-	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "only for the password of a master key"); w.sentScripts() {
+	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
+		"only for the password of a master key"); w.sentScripts() {
 		t.Error("the password was sent")
 	}
 }

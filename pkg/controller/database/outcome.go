@@ -46,7 +46,8 @@ type event struct{ kind, reason, message string }
 
 // current returns the object's stored condition Ready.
 func current(db *v1alpha1.SQLServerDatabase) metav1.Condition {
-	return declared.Current(db, declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
+	return declared.Current(db,
+		declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
 
 // needsPerson reports whether a condition stays False until a person acts.
@@ -58,16 +59,32 @@ func needsPerson(c metav1.Condition) bool {
 func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
 	switch {
 	case managerapi.Unsupported(err):
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
-			"%s runs an older instance manager, which does not know databases: %s", s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))), again: declared.ForPerson}
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+				"%s runs an older instance manager, which does not know databases: %s",
+				s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))),
+			again: declared.ForPerson,
+		}
 	case err != nil:
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: declared.AfterFailure}
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
+			again: declared.AfterFailure,
+		}
 	case a.State == ag.TaskRunning:
-		return outcome{ready: declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary), step: a.Step, percent: a.Percent, again: whileWorking}
+		return outcome{
+			ready:   declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary),
+			step:    a.Step,
+			percent: a.Percent,
+			again:   whileWorking,
+		}
 	case a.State == ag.TaskDone:
 		return done(s, t)
 	case a.Error == nil:
-		return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"), again: declared.AfterFailure}
+		return outcome{
+			ready: declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"),
+			again: declared.AfterFailure,
+		}
 	}
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
@@ -117,11 +134,13 @@ func done(s declared.Server, t ag.DatabaseTask) outcome {
 	return o
 }
 
-// requestAnswer returns the result of a join request. The request keeps running unless it has succeeded or another database is
-// in the way.
+// requestAnswer returns the result of a join request. The request keeps running unless it has succeeded or another
+// database is in the way.
 func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	switch {
-	case o.found && o.step == "" && (o.ready.Status == metav1.ConditionTrue || o.ready.Reason == v1alpha1.ReasonJoining):
+	case o.found &&
+		o.step == "" &&
+		(o.ready.Status == metav1.ConditionTrue || o.ready.Reason == v1alpha1.ReasonJoining):
 		return declared.Answer(q, v1alpha1.RequestDone, "", "the database is in the group")
 	case o.ready.Reason == v1alpha1.ReasonCopyInTheWay, o.ready.Reason == v1alpha1.ReasonOnAnotherReplica:
 		return declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)

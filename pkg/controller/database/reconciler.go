@@ -1,5 +1,5 @@
-// Package database reconciles SQLServerDatabase objects. The primary's instance manager does the work on the server; this
-// package sends it the task and reports the result in the status.
+// Package database reconciles SQLServerDatabase objects. The primary's instance manager does the work on the server;
+// this package sends it the task and reports the result in the status.
 package database
 
 import (
@@ -49,12 +49,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, list(), r.look, r.drop)
 }
 
-func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
+func (r *Reconciler) look(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) (time.Duration, error) {
 	if delay := r.Start.Delay(db, s); delay > 0 {
 		return delay, nil
 	}
 	if system(s, db.DatabaseName()) {
-		why := db.DatabaseName() + " is a system database of the contained group, and no object can declare it. Delete this object"
+		why := db.DatabaseName() +
+			" is a system database of the contained group, and no object can declare it. Delete this object"
 		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonConflict, why), again: declared.AtRest})
 	}
 	if db.Replacing() || replaceAsked(db) != nil {
@@ -73,9 +78,16 @@ func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 func hindrance(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, bool) {
 	switch {
 	case s.Older != "":
-		return outcome{ready: declared.No(v1alpha1.ReasonConflict, fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())), again: declared.AtRest}, true
+		return outcome{
+			ready: declared.No(v1alpha1.ReasonConflict,
+				fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())),
+			again: declared.AtRest,
+		}, true
 	case s.Why != "":
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure}, true
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			again: declared.AfterFailure,
+		}, true
 	}
 	return outcome{}, false
 }
@@ -89,8 +101,13 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	case request != nil && request.Kind == v1alpha1.RequestCutover:
 		return outcome{ready: current(db), again: whileWorking, request: refuseCutover(db, request)}
 	case request != nil && request.Kind != v1alpha1.RequestJoin:
-		return outcome{ready: current(db), again: whileWorking, request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
-			fmt.Sprintf("a database has no request %q; it has %q and %q", request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore))}
+		return outcome{
+			ready: current(db),
+			again: whileWorking,
+			request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+				fmt.Sprintf("a database has no request %q; it has %q and %q",
+					request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore)),
+		}
 	}
 	if o, is := held(db, s, request); is {
 		return o
@@ -107,7 +124,8 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	suffix := ""
 	t.Collation = db.Spec.Collation
 	t.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
-	t.Seen = db.Status.Found || db.Status.Restore != nil // no empty database takes the place of one that was to be restored
+	// no empty database takes the place of one that was to be restored
+	t.Seen = db.Status.Found || db.Status.Restore != nil
 	t.Imported = wasImported(db)
 	t.Object = true
 	t.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
@@ -117,9 +135,13 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		suffix = "/" + request.ID
 	}
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
-	if c := current(db); err == nil && a.State == ag.TaskRunning && request == nil && c.ObservedGeneration == db.Generation &&
+	if c := current(db); err == nil &&
+		a.State == ag.TaskRunning &&
+		request == nil &&
+		c.ObservedGeneration == db.Generation &&
 		((c.Status == metav1.ConditionTrue && !lacks(s, t.Name)) || (needsPerson(c) && a.Step == ag.StepBeginning)) {
-		// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
+		// Every check starts as a running task, even if nothing has changed, so keep the condition until
+		// there is a result.
 		return outcome{ready: c, again: whileWorking}
 	}
 	o := afterRestore(told(a, err, s, t), db, s, a)
@@ -140,9 +162,13 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	return o
 }
 
-// drop cancels the restore of a deleted object, or drops its database. It does nothing if the server is gone, if the group
-// lists the database in spec.databases, or if the object never managed it.
-func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
+// drop cancels the restore of a deleted object, or drops its database. It does nothing if the server is gone, if the
+// group lists the database in spec.databases, or if the object never managed it.
+func (r *Reconciler) drop(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) (time.Duration, error) {
 	switch {
 	case db.Replacing() && !s.Gone:
 		return r.replace(ctx, db, s)
@@ -151,7 +177,10 @@ func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 	case s.Gone, system(s, db.DatabaseName()), declares(s, db.DatabaseName()), !had(db), notOurs(db, s):
 		return 0, nil
 	case s.Why != "":
-		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure})
+		return r.write(ctx, db, s, outcome{
+			ready: declared.No(v1alpha1.ReasonServerUnavailable, s.Why),
+			again: declared.AfterFailure,
+		})
 	}
 	t := task(db, s)
 	t.Delete = true
@@ -169,14 +198,22 @@ func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 	return 0, nil
 }
 
-// had reports whether the object has managed its database: the primary has responded to a task for it. An object in conflict
-// with an older one has not.
+// had reports whether the object has managed its database: the primary has responded to a task for it. An object in
+// conflict with an older one has not.
 func had(db *v1alpha1.SQLServerDatabase) bool {
 	c := current(db)
-	return db.Status.Found || (c.Status == metav1.ConditionFalse && c.Reason != v1alpha1.ReasonConflict && c.Reason != v1alpha1.ReasonInvalidAnnotation)
+	return db.Status.Found ||
+		(c.Status == metav1.ConditionFalse &&
+			c.Reason != v1alpha1.ReasonConflict &&
+			c.Reason != v1alpha1.ReasonInvalidAnnotation)
 }
 
-func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, o outcome) (time.Duration, error) {
+func (r *Reconciler) write(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	o outcome,
+) (time.Duration, error) {
 	was := db.DeepCopy()
 	o.fill(db, r.Clock.Now())
 	written, err := declared.Write(ctx, r.Client, was, db)
@@ -189,9 +226,11 @@ func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, 
 	}
 	if written && o.backup != "" {
 		const keep = "keep %s on %s until there is a newer full backup of database %s"
-		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup, s.Primary, db.DatabaseName())
+		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup,
+			s.Primary, db.DatabaseName())
 		if s.Group != nil { // `kubectl mssql events` shows the events of the group
-			r.Recorder.Eventf(s.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup, s.Primary, db.DatabaseName())
+			r.Recorder.Eventf(s.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep,
+				o.backup, s.Primary, db.DatabaseName())
 		}
 	}
 	return o.again, err

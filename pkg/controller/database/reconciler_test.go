@@ -35,11 +35,22 @@ func (w *world) last() ag.DatabaseTask { return *w.m.Last().Database }
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
 	m := &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}
-	return &world{t: t, m: m, Reconciler: &Reconciler{Client: declaredtest.Client(t, objects...), Tasks: m, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)), Recorder: events.NewFakeRecorder(100)}}
+	return &world{
+		t: t,
+		m: m,
+		Reconciler: &Reconciler{
+			Client:   declaredtest.Client(t, objects...),
+			Tasks:    m,
+			Clock:    clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
+			Recorder: events.NewFakeRecorder(100),
+		},
+	}
 }
 
 func database(name string, change ...func(*v1alpha1.SQLServerDatabase)) *v1alpha1.SQLServerDatabase {
-	d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID("uid-" + name), Generation: 1}}
+	d := &v1alpha1.SQLServerDatabase{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID("uid-" + name), Generation: 1},
+	}
 	d.Spec.ServerRef.Name = "demo"
 	for _, f := range change {
 		f(d)
@@ -67,12 +78,49 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 		reason, text string
 		found        bool
 	}{
-		"in the group":       {answer: ag.TaskAnswer{State: ag.TaskDone}, status: "True", reason: "AsExpected", text: "group demo", found: true},
-		"under way":          {answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "copying", Percent: 41}, status: "False", reason: "Joining", text: "demo-0"},
-		"dropped":            {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: person}, status: "False", reason: "Dropped", text: "it was dropped"},
-		"on another replica": {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonOnAnotherReplica, "demo-1 has it")}, status: "False", reason: "OnAnotherReplica", text: "demo-1 has it"},
-		"a refused server":   {err: errors.New("connection refused"), status: "Unknown", reason: "ServerUnavailable", text: "connection refused"},
-		"a failure":          {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: 1101, Message: "no space"}}, status: "False", reason: "DatabasesMissing", text: "no space"},
+		"in the group": {
+			answer: ag.TaskAnswer{State: ag.TaskDone},
+			status: "True",
+			reason: "AsExpected",
+			text:   "group demo",
+			found:  true,
+		},
+		"under way": {
+			answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "copying", Percent: 41},
+			status: "False",
+			reason: "Joining",
+			text:   "demo-0",
+		},
+		"dropped": {
+			answer: ag.TaskAnswer{State: ag.TaskFailed, Error: person},
+			status: "False",
+			reason: "Dropped",
+			text:   "it was dropped",
+		},
+		"on another replica": {
+			answer: ag.TaskAnswer{
+				State: ag.TaskFailed,
+				Error: ag.NeedPerson(ag.ReasonOnAnotherReplica, "demo-1 has it"),
+			},
+			status: "False",
+			reason: "OnAnotherReplica",
+			text:   "demo-1 has it",
+		},
+		"a refused server": {
+			err:    errors.New("connection refused"),
+			status: "Unknown",
+			reason: "ServerUnavailable",
+			text:   "connection refused",
+		},
+		"a failure": {
+			answer: ag.TaskAnswer{
+				State: ag.TaskFailed,
+				Error: &ag.Error{Kind: ag.ErrMsg, Number: 1101, Message: "no space"},
+			},
+			status: "False",
+			reason: "DatabasesMissing",
+			text:   "no space",
+		},
 	} {
 		w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "Orders 1" }))
 		w.m.Answer = x.answer
@@ -82,7 +130,10 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 		if d.Status.Found != x.found || int(d.Status.ProgressPercent) != x.answer.Percent {
 			t.Errorf("%s: status %+v", name, d.Status)
 		}
-		if got := w.m.Asked[0]; got.Epoch != 4 || got.AGUID != "g" || got.Database.Name != "Orders 1" || got.Database.Agreed {
+		if got := w.m.Asked[0]; got.Epoch != 4 ||
+			got.AGUID != "g" ||
+			got.Database.Name != "Orders 1" ||
+			got.Database.Agreed {
 			t.Errorf("%s: asked for %+v", name, got)
 		}
 	}
@@ -91,10 +142,14 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
-		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String()}
+		d.Annotations = map[string]string{
+			v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
+		}
 	}))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "copying"}
-	if d := w.pass("orders"); d.Status.LastRequest == nil || d.Status.LastRequest.Result != v1alpha1.RequestRunning || !w.last().Agreed {
+	if d := w.pass("orders"); d.Status.LastRequest == nil ||
+		d.Status.LastRequest.Result != v1alpha1.RequestRunning ||
+		!w.last().Agreed {
 		t.Errorf("while it joins: %+v, asked %+v", d.Status.LastRequest, w.last())
 	}
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
@@ -105,7 +160,9 @@ func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 
 func TestReconcile_TheOlderOfTwoObjectsCounts(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"), database("second", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "ORDERS" }))
+	w := newWorld(t, database("orders"), database("second", func(d *v1alpha1.SQLServerDatabase) {
+		d.Spec.Name = "ORDERS"
+	}))
 	w.wants(w.pass("second"), "False", "Conflict", "orders")
 	if len(w.m.Asked) > 0 {
 		t.Errorf("asked for %+v", w.m.Asked)
@@ -121,7 +178,13 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 	t.Parallel()
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
 	inUse := ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonInUse, "2 sessions")}
-	w := newWorld(t, database("kept"), database("orders", remove), database("shared", remove), database("other", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "shared" }))
+	w := newWorld(
+		t,
+		database("kept"),
+		database("orders", remove),
+		database("shared", remove),
+		database("other", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "shared" }),
+	)
 	for _, name := range []string{"kept", "orders", "shared"} {
 		if d := w.pass(name); (len(d.Finalizers) > 0) != (name != "kept") {
 			t.Errorf("%s has the finalizers %q", name, d.Finalizers)
@@ -155,9 +218,13 @@ func (conflicting) Patch(context.Context, client.Object, client.Patch, ...client
 // The write that came first may be one that begins no pass.
 func TestReconcile_ComesBackAfterAConflict(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }))
+	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
+	}))
 	w.Client = conflicting{w.Client}
-	again, err := w.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "data", Name: "orders"}})
+	again, err := w.Reconcile(t.Context(), ctrl.Request{
+		NamespacedName: types.NamespacedName{Namespace: "data", Name: "orders"},
+	})
 	if err != nil || again.RequeueAfter <= 0 || len(w.m.Asked) > 0 {
 		t.Errorf("%+v, %v, asked for %+v", again, err, w.m.Asked)
 	}
@@ -167,7 +234,9 @@ func TestReconcile_ComesBackAfterAConflict(t *testing.T) {
 func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 	t.Parallel()
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
-	w := newWorld(t, database("orders"), database("orders-db", remove, func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "orders" }),
+	w := newWorld(t, database("orders"), database("orders-db", remove, func(d *v1alpha1.SQLServerDatabase) {
+		d.Spec.Name = "orders"
+	}),
 		database("crm", remove), database("young", remove))
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
 	w.wants(w.pass("orders-db"), "False", "Conflict", "orders")
@@ -294,7 +363,9 @@ func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 func TestReconcile_AManualDatabaseThatWasAddedIsNotOnThePrimaryOnly(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, database("orders", manual, func(d *v1alpha1.SQLServerDatabase) {
-		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String()}
+		d.Annotations = map[string]string{
+			v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
+		}
 	}))
 	list := func(reason string, ungrouped ...string) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -356,20 +427,27 @@ func TestReconcile_ANewOperatorPostponesAReadyDatabaseOnce(t *testing.T) {
 func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "Orders", State: "SUSPECT", Reason: v1alpha1.ReasonDatabaseUnusable}}
+	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{
+		Name:   "Orders",
+		State:  "SUSPECT",
+		Reason: v1alpha1.ReasonDatabaseUnusable,
+	}}
 	w := newWorld(t)
 	s := declared.Server{}
 	s.Instance = i
 	for name, degraded := range map[string]bool{"orders": true, "crm": false} {
 		d := database(name)
 		w.outcome(t.Context(), d, s).fill(d, w.Clock.Now())
-		if meta.IsStatusConditionTrue(d.Status.Conditions, v1alpha1.ConditionDegraded) != degraded || meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionReady) != degraded {
+		if meta.IsStatusConditionTrue(d.Status.Conditions, v1alpha1.ConditionDegraded) != degraded ||
+			meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionReady) != degraded {
 			t.Errorf("%s: %+v", name, d.Status.Conditions)
 		}
 	}
 	released.CheckSince(t, "0.2.0", "declared databases", func(t *testing.T, r *released.Release) {
 		d := database("orders")
-		if w.outcome(t.Context(), d, s).fill(d, w.Clock.Now()); meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionReady) {
+		if w.outcome(t.Context(), d, s).fill(d, w.Clock.Now()); meta.IsStatusConditionFalse(
+			d.Status.Conditions, v1alpha1.ConditionReady,
+		) {
 			r.Broken("one that is not ONLINE can be Ready", "it is not")
 		}
 	})

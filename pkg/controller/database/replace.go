@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A task is built from the stored status only. So the primary hears of a stage after the status has it, and each later primary
-// hears of it too.
+// A task is built from the stored status only. So the primary hears of a stage after the status has it, and each later
+// primary hears of it too.
 
 // whileSwapping is the delay between polls while the database may be unavailable.
 const whileSwapping = 500 * time.Millisecond
@@ -32,12 +32,19 @@ func replaceAsked(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
 }
 
 // replace takes a request of the kind restore one step further.
-func (r *Reconciler) replace(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
+func (r *Reconciler) replace(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) (time.Duration, error) {
 	if !db.Replacing() {
 		return r.write(ctx, db, s, r.acceptReplacement(db, s, replaceAsked(db)))
 	}
 	if s.Why != "" {
-		return r.write(ctx, db, s, outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: whileWorking})
+		return r.write(ctx, db, s, outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			again: whileWorking,
+		})
 	}
 	t, err := replaceTask(db)
 	if err != nil {
@@ -61,7 +68,8 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 	var why string
 	switch o, hindered := hindrance(db, s); {
 	case asked.ObjectUID != string(db.UID) || asked.DatabaseGUID == "":
-		why = "the request must name the UID of this object and the GUID of its database; use " + advice.For(db.Namespace, db.Spec.ServerRef.Name).ReplaceDatabase(db.DatabaseName())
+		why = "the request must name the UID of this object and the GUID of its database; use " +
+			advice.For(db.Namespace, db.Spec.ServerRef.Name).ReplaceDatabase(db.DatabaseName())
 	case db.Status.Replacement != nil && db.Status.Replacement.ID == q.ID:
 		why = "this request has been carried out before"
 	case db.RestoreAsked() || db.ImportAsked() || db.Restoring():
@@ -72,32 +80,52 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 		why = err.Error()
 	}
 	if why != "" {
-		return outcome{ready: current(db), again: atOnce, request: declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why)}
+		return outcome{
+			ready:   current(db),
+			again:   atOnce,
+			request: declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
+		}
 	}
 	asked.Archive = archive
 	message := "the replacement is starting on " + s.Primary
 	return outcome{
 		// With found, no empty database ever takes the place of one that was lost in between.
-		ready: declared.No(v1alpha1.ReasonReplacing, message), found: true, again: atOnce, request: declared.Answer(q, v1alpha1.RequestRunning, "", message),
+		ready:   declared.No(v1alpha1.ReasonReplacing, message),
+		found:   true,
+		again:   atOnce,
+		request: declared.Answer(q, v1alpha1.RequestRunning, "", message),
 		replacement: &v1alpha1.DatabaseReplacementStatus{
-			ID: q.ID, Phase: v1alpha1.RestoreRunning, Request: asked, RequestedAt: *cmp.Or(q.At, &metav1.Time{Time: r.Clock.Now()}),
+			ID:          q.ID,
+			Phase:       v1alpha1.RestoreRunning,
+			Request:     asked,
+			RequestedAt: *cmp.Or(q.At, &metav1.Time{Time: r.Clock.Now()}),
 		},
 	}
 }
 
 func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	status, q := db.Status.Replacement, replaceAsked(db)
-	source, err := sourceOf(status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore)
+	source, err := sourceOf(
+		status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
+	)
 	return ag.ReplaceTask{
-		Identity: string(db.UID) + "/" + status.ID, At: status.RequestedAt.Time, Allowed: ag.ReplaceStage(status.Stage),
-		Source: source,
-		Live:   backup.LiveDatabase{GUID: status.Request.DatabaseGUID, InGroup: status.Request.InGroup},
-		Cancel: db.DeletionTimestamp != nil || q == nil || q.ID != status.ID,
+		Identity: string(db.UID) + "/" + status.ID,
+		At:       status.RequestedAt.Time,
+		Allowed:  ag.ReplaceStage(status.Stage),
+		Source:   source,
+		Live:     backup.LiveDatabase{GUID: status.Request.DatabaseGUID, InGroup: status.Request.InGroup},
+		Cancel:   db.DeletionTimestamp != nil || q == nil || q.ID != status.ID,
 	}, err
 }
 
 // replacementTold converts the primary's answer into an outcome.
-func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.ReplaceTask, a ag.TaskAnswer, err error) outcome {
+func replacementTold(
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	t ag.ReplaceTask,
+	a ag.TaskAnswer,
+	err error,
+) outcome {
 	status := db.Status.Replacement.DeepCopy()
 	name := db.DatabaseName()
 	report := cmp.Or(a.Replace, &ag.ReplaceReport{})
@@ -118,7 +146,10 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 			message += fmt.Sprintf("; the replaced database is %s on %s, read-only", status.KeptAs, status.KeptOn)
 		}
 		status.Phase, o.again, o.ready = phase, atOnce, declared.No(v1alpha1.ReasonJoining, message)
-		o.request = declared.Answer(&v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}, result, reason, message)
+		o.request = declared.Answer(&v1alpha1.Request{
+			ID:   status.ID,
+			Kind: v1alpha1.RequestRestore,
+		}, result, reason, message)
 		o.event = (event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message})
 		if phase == v1alpha1.RestoreDone {
 			o.event.kind = corev1.EventTypeNormal
@@ -129,13 +160,17 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 	switch {
 	case tasks.TooOld(a, err) && status.Stage == "":
 		return end(v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreBlocked,
-			fmt.Sprintf("%s runs an older instance manager, so nothing was changed; to update it: %s", s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary)))
+			fmt.Sprintf("%s runs an older instance manager, so nothing was changed; to update it: %s",
+				s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary)))
 	case err != nil:
-		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err))
+		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err))
 	case a.State == ag.TaskDone && report.Canceled:
-		return end(v1alpha1.RestoreCanceled, v1alpha1.RequestCancelled, "", "the replacement was canceled, and database "+name+" was not changed")
+		return end(v1alpha1.RestoreCanceled, v1alpha1.RequestCancelled, "",
+			"the replacement was canceled, and database "+name+" was not changed")
 	case a.State == ag.TaskDone:
-		return end(v1alpha1.RestoreDone, v1alpha1.RequestDone, "", fmt.Sprintf("replaced database %s with its state of %s", name, status.RestoredTo))
+		return end(v1alpha1.RestoreDone, v1alpha1.RequestDone, "",
+			fmt.Sprintf("replaced database %s with its state of %s", name, status.RestoredTo))
 	case a.State == ag.TaskFailed && a.Error != nil:
 		return end(v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreFailed, a.Error.Message)
 	case a.Error != nil:

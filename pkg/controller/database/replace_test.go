@@ -14,9 +14,17 @@ import (
 
 func newReplacing(t *testing.T, uid string) *restoring {
 	t.Helper()
-	q := v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestore, Replace: v1alpha1.ReplaceRequest{
-		ObjectUID: uid, DatabaseGUID: "G", InGroup: true, NotBefore: "2026-12-17T14:00:00Z", PointInTime: "2026-12-17T14:00:00Z",
-	}}
+	q := v1alpha1.Request{
+		ID:   "r1",
+		Kind: v1alpha1.RequestRestore,
+		Replace: v1alpha1.ReplaceRequest{
+			ObjectUID:    uid,
+			DatabaseGUID: "G",
+			InGroup:      true,
+			NotBefore:    "2026-12-17T14:00:00Z",
+			PointInTime:  "2026-12-17T14:00:00Z",
+		},
+	}
 	r := &restoring{world: newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	}))}
@@ -44,7 +52,12 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 	for _, stage := range []ag.ReplaceStage{ag.ReplaceSwap, ag.ReplaceOpen, ag.ReplaceSwap} {
 		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Replace: &ag.ReplaceReport{Needs: stage}}
 		d := r.once()
-		if task := r.m.Last().Replace; task.Allowed != allowed || task.Cancel || task.Live.GUID != "G" || !task.Source.At.Equal(restoredTo) || !task.Source.NotBefore.Equal(restoredTo) || len(d.Finalizers) == 0 {
+		if task := r.m.Last().Replace; task.Allowed != allowed ||
+			task.Cancel ||
+			task.Live.GUID != "G" ||
+			!task.Source.At.Equal(restoredTo) ||
+			!task.Source.NotBefore.Equal(restoredTo) ||
+			len(d.Finalizers) == 0 {
 			t.Errorf("sent %+v; finalizers %q", task, d.Finalizers)
 		}
 		allowed = ag.ReplaceStage(d.Status.Replacement.Stage)
@@ -52,8 +65,14 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 			t.Errorf("stored %q for %q", allowed, stage)
 		}
 	}
-	r.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Replace: &ag.ReplaceReport{Kept: true}, Restore: &backup.RestoreReport{Until: restoredTo}}
-	if d := r.once(); allowed != ag.ReplaceOpen || d.Status.LastRequest.Result != v1alpha1.RequestDone || d.Status.Replacement.KeptOn != "demo-0" {
+	r.m.Answer = ag.TaskAnswer{
+		State:   ag.TaskDone,
+		Replace: &ag.ReplaceReport{Kept: true},
+		Restore: &backup.RestoreReport{Until: restoredTo},
+	}
+	if d := r.once(); allowed != ag.ReplaceOpen ||
+		d.Status.LastRequest.Result != v1alpha1.RequestDone ||
+		d.Status.Replacement.KeptOn != "demo-0" {
 		t.Errorf("stage %q, status %+v", allowed, d.Status)
 	}
 	if r.once(); r.m.Last().Kind != ag.TaskDatabase || !r.last().Seen {
@@ -64,7 +83,9 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 func TestReplace_ARequestForAnotherObjectIsRefused(t *testing.T) {
 	t.Parallel()
 	r := newReplacing(t, "uid-of-last-year")
-	if d := r.once(); d.Status.LastRequest.Result != v1alpha1.RequestRefused || d.Status.Replacement != nil || len(r.m.Asked) > 0 {
+	if d := r.once(); d.Status.LastRequest.Result != v1alpha1.RequestRefused ||
+		d.Status.Replacement != nil ||
+		len(r.m.Asked) > 0 {
 		t.Errorf("status %+v, asked %+v", d.Status, r.m.Asked)
 	}
 }

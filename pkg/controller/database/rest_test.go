@@ -25,8 +25,14 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		c := declaredtest.Client(t, db)
 		cost := &declaredtest.Meter{}
 		wait, _ := declaredtest.Queue(t, &Reconciler{
-			Client: cost.Cached(c), Live: cost.Live(c), Clock: clock.RealClock{}, Recorder: events.NewFakeRecorder(100),
-			Tasks: &declaredtest.Checker{Manager: &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}, Cost: cost},
+			Client:   cost.Cached(c),
+			Live:     cost.Live(c),
+			Clock:    clock.RealClock{},
+			Recorder: events.NewFakeRecorder(100),
+			Tasks: &declaredtest.Checker{
+				Manager: &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}},
+				Cost:    cost,
+			},
 		}, "orders")
 		wait(10 * time.Second)
 		cost.Take()

@@ -20,14 +20,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The status names a restore and its replica before that replica hears of it, and only that replica is asked about it. So
-// a restore that has finished is never repeated, whichever replica is the primary by then.
+// The status names a restore and its replica before that replica hears of it, and only that replica is asked about it.
+// So a restore that has finished is never repeated, whichever replica is the primary by then.
 
 // atOnce is the delay after a step that only changes the status.
 const atOnce = 100 * time.Millisecond
 
 // restore takes spec.restoreFrom one step further.
-func (r *Reconciler) restore(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
+func (r *Reconciler) restore(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) (time.Duration, error) {
 	if !db.Restoring() {
 		o, begun := r.begin(db, s)
 		if again, err := r.write(ctx, db, s, o); err != nil || !begun {
@@ -55,20 +59,29 @@ func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o
 		_, err = sourceOf(archive, from.Database, from.PointInTime, from.NotBefore)
 	}
 	if err != nil {
-		return outcome{ready: declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()), again: declared.AfterFailure}, false
+		return outcome{
+			ready: declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
+			again: declared.AfterFailure,
+		}, false
 	}
 	now := metav1.NewTime(r.Clock.Now())
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+s.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
-			ID: fmt.Sprintf("%s-%d", db.UID, db.Generation), Phase: v1alpha1.RestoreRunning, Request: from.DeepCopy(), Replica: s.Primary,
-			Database: from.Database, Archive: archive, Beside: db.Spec.JoinMode == v1alpha1.JoinManual, StartedAt: &now,
+			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
+			Phase:     v1alpha1.RestoreRunning,
+			Request:   from.DeepCopy(),
+			Replica:   s.Primary,
+			Database:  from.Database,
+			Archive:   archive,
+			Beside:    db.Spec.JoinMode == v1alpha1.JoinManual,
+			StartedAt: &now,
 		},
 	}, true
 }
 
-// ownArchive returns the archive to read. Other servers can share the store, and the author of a database object must not
-// reach their backups.
+// ownArchive returns the archive to read. Other servers can share the store, and the author of a database object must
+// not reach their backups.
 func ownArchive(s declared.Server, asked string) (string, error) {
 	status := s.Status().Backup
 	if status == nil || status.Archive == "" {
@@ -85,7 +98,13 @@ func ownArchive(s declared.Server, asked string) (string, error) {
 func sourceOf(archive, database, pointInTime, notBefore string) (backup.Source, error) {
 	earliest, err := moment("notBefore", notBefore)
 	if name, named := strings.CutPrefix(pointInTime, backup.NamePrefix); named {
-		return backup.Source{Archive: archive, Database: database, Backup: name, At: backup.NoMoment(), NotBefore: earliest}, cmp.Or(backup.CheckName(name), err)
+		return backup.Source{
+			Archive:   archive,
+			Database:  database,
+			Backup:    name,
+			At:        backup.NoMoment(),
+			NotBefore: earliest,
+		}, cmp.Or(backup.CheckName(name), err)
 	}
 	at, errAt := moment("pointInTime", pointInTime)
 	return backup.Source{Archive: archive, Database: database, At: at, NotBefore: earliest}, cmp.Or(errAt, err)
@@ -107,7 +126,10 @@ func moment(field, text string) (time.Time, error) {
 func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, error) {
 	p := pursuit{db: db, server: s, status: db.Status.Restore.DeepCopy(), now: metav1.NewTime(r.Clock.Now())}
 	if s.Why != "" {
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure}, nil
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			again: declared.AfterFailure,
+		}, nil
 	}
 	there, err := s.On(ctx, r.Client, p.status.Replica)
 	if err != nil {
@@ -124,7 +146,12 @@ func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase,
 	return p.told(t.Cancel, a, err), nil
 }
 
-func (r *Reconciler) ask(ctx context.Context, db *v1alpha1.SQLServerDatabase, there declared.Server, t ag.RestoreTask) (ag.TaskAnswer, error) {
+func (r *Reconciler) ask(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	there declared.Server,
+	t ag.RestoreTask,
+) (ag.TaskAnswer, error) {
 	if there.Why != "" {
 		return ag.TaskAnswer{}, errors.New(there.Why)
 	}
@@ -145,9 +172,23 @@ type words struct{ noun, doing, field, running, blocked, failed string }
 
 func (p pursuit) words() words {
 	if p.status.Import != nil {
-		return words{noun: "import", doing: "importing", field: "importFrom", running: v1alpha1.ReasonImporting, blocked: v1alpha1.ReasonImportBlocked, failed: v1alpha1.ReasonImportFailed}
+		return words{
+			noun:    "import",
+			doing:   "importing",
+			field:   "importFrom",
+			running: v1alpha1.ReasonImporting,
+			blocked: v1alpha1.ReasonImportBlocked,
+			failed:  v1alpha1.ReasonImportFailed,
+		}
 	}
-	return words{noun: "restore", doing: "restoring", field: "restoreFrom", running: v1alpha1.ReasonRestoring, blocked: v1alpha1.ReasonRestoreBlocked, failed: v1alpha1.ReasonRestoreFailed}
+	return words{
+		noun:    "restore",
+		doing:   "restoring",
+		field:   "restoreFrom",
+		running: v1alpha1.ReasonRestoring,
+		blocked: v1alpha1.ReasonRestoreBlocked,
+		failed:  v1alpha1.ReasonRestoreFailed,
+	}
 }
 
 // withdrawn reports whether the object no longer asks for this restore.
@@ -171,7 +212,9 @@ func (p pursuit) task() (ag.RestoreTask, error) {
 		t.Outcome = ag.RestoreBeside
 	}
 	var err error
-	t.Source, err = sourceOf(p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore)
+	t.Source, err = sourceOf(
+		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
+	)
 	return t, err
 }
 
@@ -205,8 +248,8 @@ func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
 	return outcome{ready: declared.No(p.words().running, why), again: whileWorking}
 }
 
-// silent is the outcome when the restore's replica does not respond. A person who has withdrawn the restore does not wait for
-// a replica that is no longer the primary.
+// silent is the outcome when the restore's replica does not respond. A person who has withdrawn the restore does not
+// wait for a replica that is no longer the primary.
 func (p pursuit) silent(err error) outcome {
 	name := p.db.DatabaseName()
 	message := fmt.Sprintf("the instance manager of %s does not respond: %v", p.status.Replica, err)
@@ -214,8 +257,10 @@ func (p pursuit) silent(err error) outcome {
 	case p.moved() && p.withdrawn():
 		return p.stopped(fmt.Sprintf("; %s does not respond, and may still have a database %s", p.status.Replica, name))
 	case p.moved():
-		message = fmt.Sprintf("the %s started on %s, which is no longer the primary and does not respond, so it is not known whether it has finished. "+
-			"To stop waiting: %s", p.words().noun, p.status.Replica, advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.words().field))
+		message = fmt.Sprintf("the %s started on %s, which is no longer the primary and does not respond, "+
+			"so it is not known whether it has finished. "+
+			"To stop waiting: %s", p.words().noun, p.status.Replica,
+			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.words().field))
 	}
 	return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, message), again: 3 * whileWorking}
 }
@@ -253,15 +298,19 @@ func (p pursuit) finished(report *backup.RestoreReport) outcome {
 	if p.status.Import != nil {
 		return p.imported(report.Import)
 	}
-	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s", p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
+	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s",
+		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonJoining, message), restore: p.status, found: true, again: atOnce,
-		event: event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
+		ready:   declared.No(v1alpha1.ReasonJoining, message),
+		restore: p.status,
+		found:   true,
+		again:   atOnce,
+		event:   event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
 	}
 }
 
-// stopped is the outcome when the restore's replica has nothing of it any more. It starts again on the primary, unless it was
-// withdrawn.
+// stopped is the outcome when the restore's replica has nothing of it any more. It starts again on the
+// primary, unless it was withdrawn.
 func (p pursuit) stopped(caveat string) outcome {
 	p.record(&backup.RestoreReport{})
 	o := outcome{restore: p.status, again: atOnce}
@@ -284,12 +333,15 @@ func (p pursuit) stopped(caveat string) outcome {
 	return o
 }
 
-// obstructed is the outcome of a restore that was refused before its first byte. A name that is taken ends it: otherwise it
-// waits, perhaps for months, and then brings back old data when a person drops that database.
+// obstructed is the outcome of a restore that was refused before its first byte. A name that is taken ends it:
+// otherwise it waits, perhaps for months, and then brings back old data when a person drops that database.
 func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
 	var texts []string
 	for _, o := range obstacles {
-		if q := p.status.Request; o.Reason == backup.ObstacleTime && q != nil && strings.HasPrefix(q.PointInTime, backup.NamePrefix) { // see backup.NoMoment
+		// see backup.NoMoment
+		if q := p.status.Request; o.Reason == backup.ObstacleTime &&
+			q != nil &&
+			strings.HasPrefix(q.PointInTime, backup.NamePrefix) {
 			o.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
 			o.Remedy = "to update it: " + advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
 		}
@@ -297,7 +349,8 @@ func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
 	}
 	message := strings.Join(texts, "\n")
 	if slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName }) {
-		return p.failed(v1alpha1.ReasonDatabaseExists, message+"\nTo use that database as it is, remove spec."+p.words().field)
+		return p.failed(v1alpha1.ReasonDatabaseExists,
+			message+"\nTo use that database as it is, remove spec."+p.words().field)
 	}
 	if p.status.Import != nil && !p.withdrawn() && p.db.Spec.ImportFrom.Upload != nil {
 		return p.failed(v1alpha1.ReasonImportFailed, message) // its files are deleted
@@ -322,7 +375,9 @@ func (p pursuit) blocked(message string) outcome {
 func (p pursuit) failed(reason, message string) outcome {
 	p.end(v1alpha1.RestoreFailed)
 	return outcome{
-		ready: declared.No(reason, message), restore: p.status, again: atOnce,
-		event: event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
+		ready:   declared.No(reason, message),
+		restore: p.status,
+		again:   atOnce,
+		event:   event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
 	}
 }

@@ -19,20 +19,35 @@ import (
 
 var (
 	restoredTo = time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
-	running    = ag.TaskAnswer{State: ag.TaskRunning, Step: "restoring log backup 3 of 9", Percent: 40, Restore: &backup.RestoreReport{Bytes: 4, TotalBytes: 10, SecondsLeft: 60}}
-	finished   = ag.TaskAnswer{State: ag.TaskDone, Restore: &backup.RestoreReport{Until: restoredTo, Finished: restoredTo.Add(time.Hour)}}
+	running    = ag.TaskAnswer{
+		State:   ag.TaskRunning,
+		Step:    "restoring log backup 3 of 9",
+		Percent: 40,
+		Restore: &backup.RestoreReport{Bytes: 4, TotalBytes: 10, SecondsLeft: 60},
+	}
+	finished = ag.TaskAnswer{
+		State:   ag.TaskDone,
+		Restore: &backup.RestoreReport{Until: restoredTo, Finished: restoredTo.Add(time.Hour)},
+	}
 )
 
 // restoring is a world whose object orders has restoreFrom, and whose replicas answer each for itself.
 type restoring struct {
 	*world
-	// restores has the answer of each replica that responds. A canceled restore is gone at once, unless it has finished.
+	// restores has the answer of each replica that responds. A canceled restore is gone at once, unless
+	// it has finished.
 	restores map[string]ag.TaskAnswer
 	// sent has one entry for each different task: its replica, and "restore", "cancel", "database" or "delete".
 	sent []string
 }
 
-func (r *restoring) Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (r *restoring) Task(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	a, responds := r.restores[replica]
 	what := string(t.Kind)
 	other, _ := r.m.Task(ctx, key, replica, pod, t)
@@ -58,10 +73,20 @@ func newRestoring(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *re
 	t.Helper()
 	d := database("orders", change...)
 	if d.Spec.RestoreFrom == nil {
-		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: "2026-12-17T15:00:00+01:00", NotBefore: "2026-12-17T14:00:00Z"}
+		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
+			Database:    "orders",
+			PointInTime: "2026-12-17T15:00:00+01:00",
+			NotBefore:   "2026-12-17T14:00:00Z",
+		}
 	}
-	second := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo-1"}, Status: corev1.PodStatus{PodIP: "127.0.0.1"}}
-	r := &restoring{world: newWorld(t, d, second), restores: map[string]ag.TaskAnswer{"demo-0": running, "demo-1": running}}
+	second := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo-1"},
+		Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
+	}
+	r := &restoring{
+		world:    newWorld(t, d, second),
+		restores: map[string]ag.TaskAnswer{"demo-0": running, "demo-1": running},
+	}
 	r.Tasks = r
 	r.primary("demo-0")
 	return r
@@ -104,14 +129,23 @@ func TestRestore_ActsOnce(t *testing.T) {
 	r := newRestoring(t)
 	d := r.pass("orders")
 	r.wants(d, "False", "Restoring", "demo-0")
-	if s, task := d.Status.Restore, r.m.Last().Restore; s.Bytes != 4 || s.SecondsLeft != 60 || d.Status.ProgressPercent != 40 || len(d.Finalizers) == 0 ||
-		!task.Source.At.Equal(restoredTo) || !task.Source.NotBefore.Equal(restoredTo) || task.Source.Archive != "demo-aaaaaa" || task.Outcome != ag.RestoreOrdinary {
+	if s, task := d.Status.Restore, r.m.Last().Restore; s.Bytes != 4 ||
+		s.SecondsLeft != 60 ||
+		d.Status.ProgressPercent != 40 ||
+		len(d.Finalizers) == 0 ||
+		!task.Source.At.Equal(restoredTo) ||
+		!task.Source.NotBefore.Equal(restoredTo) ||
+		task.Source.Archive != "demo-aaaaaa" ||
+		task.Outcome != ag.RestoreOrdinary {
 		t.Errorf("status %+v, task %+v", s, task)
 	}
 	r.restores["demo-0"] = finished
 	d = r.pass("orders")
 	r.wants(d, "True", "AsExpected", "group demo")
-	if s := d.Status.Restore; s.Phase != v1alpha1.RestoreDone || s.RestoredTo != "2026-12-17T14:00:00Z" || s.CompletedAt == nil || len(d.Finalizers) > 0 {
+	if s := d.Status.Restore; s.Phase != v1alpha1.RestoreDone ||
+		s.RestoredTo != "2026-12-17T14:00:00Z" ||
+		s.CompletedAt == nil ||
+		len(d.Finalizers) > 0 {
 		t.Errorf("status %+v, finalizers %q", s, d.Finalizers)
 	}
 	r.primary("demo-1")
@@ -121,7 +155,8 @@ func TestRestore_ActsOnce(t *testing.T) {
 
 	r.restoreFrom(nil)
 	r.restoreFrom(d.Spec.RestoreFrom)
-	if again := r.pass("orders").Status.Restore; again.Phase != v1alpha1.RestoreRunning || again.ID == d.Status.Restore.ID {
+	if again := r.pass("orders").Status.Restore; again.Phase != v1alpha1.RestoreRunning ||
+		again.ID == d.Status.Restore.ID {
 		t.Errorf("after restoreFrom was removed and added again: %+v", again)
 	}
 }
@@ -178,7 +213,12 @@ func TestRestore_IsCanceledWithItsObject(t *testing.T) {
 func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 	t.Parallel()
 	refused := func(reason backup.ObstacleReason) ag.TaskAnswer {
-		return ag.TaskAnswer{State: ag.TaskRefused, Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Reason: reason, Message: "why", Remedy: "what next"}}}}
+		return ag.TaskAnswer{
+			State: ag.TaskRefused,
+			Restore: &backup.RestoreReport{
+				Obstacles: []backup.Obstacle{{Reason: reason, Message: "why", Remedy: "what next"}},
+			},
+		}
 	}
 	for _, x := range []struct {
 		answer       ag.TaskAnswer
@@ -187,8 +227,21 @@ func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 	}{
 		{answer: refused(backup.ObstacleSpace), reason: "RestoreBlocked", text: "why; what next", final: false},
 		{answer: refused(backup.ObstacleName), reason: "DatabaseExists", text: "remove spec.restoreFrom", final: true},
-		{answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "x.trn (Msg 3183)"}}, reason: "RestoreFailed", text: "x.trn (Msg 3183)", final: true},
-		{answer: ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: `the instance manager of demo-0 is too old for the task "restore"`}}, reason: "RestoreBlocked", text: "restart demo demo-0", final: false},
+		{
+			answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "x.trn (Msg 3183)"}},
+			reason: "RestoreFailed",
+			text:   "x.trn (Msg 3183)",
+			final:  true,
+		},
+		{
+			answer: ag.TaskAnswer{
+				State: ag.TaskRefused,
+				Error: &ag.Error{Message: `the instance manager of demo-0 is too old for the task "restore"`},
+			},
+			reason: "RestoreBlocked",
+			text:   "restart demo demo-0",
+			final:  false,
+		},
 	} {
 		r := newRestoring(t, deletes)
 		r.restores["demo-0"] = x.answer
@@ -198,7 +251,9 @@ func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 			t.Errorf("%s, once the cause is gone: %+v", x.reason, d.Status.Restore)
 		}
 		r.must(r.Delete(t.Context(), database("orders")))
-		if r.pass("orders") != nil || slices.Contains(r.sent, "demo-0 database") || slices.Contains(r.sent, "demo-0 delete") {
+		if r.pass("orders") != nil ||
+			slices.Contains(r.sent, "demo-0 database") ||
+			slices.Contains(r.sent, "demo-0 delete") {
 			t.Errorf("%s: sent %q", x.reason, r.sent)
 		}
 	}
@@ -207,7 +262,10 @@ func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 func TestRestore_ThatIsWithdrawnLeavesNoEmptyDatabase(t *testing.T) {
 	t.Parallel()
 	r := newRestoring(t)
-	r.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonHistoryUnknown, "the server is probably new")}
+	r.m.Answer = ag.TaskAnswer{
+		State: ag.TaskFailed,
+		Error: ag.NeedPerson(ag.ReasonHistoryUnknown, "the server is probably new"),
+	}
 	r.restoreFrom(nil)
 	r.wants(r.pass("orders"), "False", "HistoryUnknown", "did not finish")
 	if !r.last().Seen {
@@ -233,7 +291,10 @@ func TestRestore_ANameComesWithAMomentThatOlderManagersRefuse(t *testing.T) {
 	r := newRestoring(t, func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: "backup:old"}
 	})
-	r.restores["demo-0"] = ag.TaskAnswer{State: ag.TaskRefused, Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Reason: backup.ObstacleTime}}}}
+	r.restores["demo-0"] = ag.TaskAnswer{
+		State:   ag.TaskRefused,
+		Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Reason: backup.ObstacleTime}}},
+	}
 	r.wants(r.pass("orders"), "False", "RestoreBlocked", "cannot restore a named backup")
 	if s := r.m.Last().Restore.Source; s.Backup != "old" || !s.At.Equal(backup.NoMoment()) {
 		t.Errorf("sent %+v", s)

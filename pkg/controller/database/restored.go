@@ -20,9 +20,11 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 	case r.Phase == v1alpha1.RestoreFailed && fromBackups(db):
 		o.ready = current(db)
 	case leftBehind(db, s):
-		o.ready = declared.No(v1alpha1.ReasonOnAnotherReplica, fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
-			"restored again. To query it: %s; to add it to the group, first run: %s",
-			db.DatabaseName(), r.Replica, advice.For(s.Key.Namespace, s.Key.Name).SQL(r.Replica), advice.For(s.Key.Namespace, s.Key.Name).FailoverTo(r.Replica)))
+		o.ready = declared.No(v1alpha1.ReasonOnAnotherReplica,
+			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
+				"restored again. To query it: %s; to add it to the group, first run: %s",
+				db.DatabaseName(), r.Replica, advice.For(s.Key.Namespace, s.Key.Name).SQL(r.Replica),
+				advice.For(s.Key.Namespace, s.Key.Name).FailoverTo(r.Replica)))
 	default:
 		return o, false
 	}
@@ -32,12 +34,16 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 	return o, true
 }
 
-// leftBehind reports whether the database is a copy to look at on a replica that is not the primary. After a request to add
-// it, it may be in the group, and only the primary can tell.
+// leftBehind reports whether the database is a copy to look at on a replica that is not the primary. After a request to
+// add it, it may be in the group, and only the primary can tell.
 func leftBehind(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
 	last := db.Status.LastRequest
-	return r != nil && r.Beside && s.Primary != "" && r.Replica != s.Primary && db.Spec.JoinMode == v1alpha1.JoinManual &&
+	return r != nil &&
+		r.Beside &&
+		s.Primary != "" &&
+		r.Replica != s.Primary &&
+		db.Spec.JoinMode == v1alpha1.JoinManual &&
 		(last == nil || last.Result != v1alpha1.RequestRunning)
 }
 
@@ -55,15 +61,19 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 	missing := o.ready.Reason == v1alpha1.ReasonDropped || o.ready.Reason == v1alpha1.ReasonHistoryUnknown
 	switch {
 	case a.Beside && o.ready.Status == metav1.ConditionTrue:
-		o.ready.Message = fmt.Sprintf("database %s is a copy of %s as of %s, on %s only and without backups", name, r.Database, r.RestoredTo, s.Primary)
+		o.ready.Message = fmt.Sprintf("database %s is a copy of %s as of %s, on %s only and without backups",
+			name, r.Database, r.RestoredTo, s.Primary)
 	case missing && r.Phase != v1alpha1.RestoreDone && !db.Status.Found:
-		o.ready.Message = fmt.Sprintf("the restore of database %s did not finish, and no empty one takes its place until a person asks for it: %s",
+		o.ready.Message = fmt.Sprintf("the restore of database %s did not finish, and no empty one takes its place "+
+			"until a person asks for it: %s",
 			name, advice.For(s.Key.Namespace, s.Key.Name).AddDatabase(name))
 	case missing && wasImported(db) && r.Replica != s.Primary:
-		o.ready.Message = fmt.Sprintf("database %s was imported on %s and is not on the primary. If it had not joined the group, switch back: %s; otherwise: %s",
+		o.ready.Message = fmt.Sprintf("database %s was imported on %s and is not on the primary. "+
+			"If it had not joined the group, switch back: %s; otherwise: %s",
 			name, r.Replica, advice.For(db.Namespace, s.Key.Name).FailoverTo(r.Replica), o.ready.Message)
 	case missing && r.Phase == v1alpha1.RestoreDone && r.Replica != s.Primary:
-		o.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s", name, r.Replica, o.ready.Message)
+		o.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s",
+			name, r.Replica, o.ready.Message)
 	}
 	return o
 }

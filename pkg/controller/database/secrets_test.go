@@ -18,7 +18,8 @@ func TestInit_TheLabelDoesNotOpenAKeyThatAServerUses(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.step()
-	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "belongs to the server other"); w.sentScripts() {
+	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
+		"belongs to the server other"); w.sentScripts() {
 		t.Error("the key was sent")
 	}
 }

@@ -20,7 +20,10 @@ func task(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
 
 // declares reports whether the group lists the database in spec.databases.
 func declares(s declared.Server, name string) bool {
-	return s.Group != nil && slices.ContainsFunc(s.Group.Spec.Databases, func(x v1alpha1.DatabaseSpec) bool { return strings.EqualFold(x.Name, name) })
+	return s.Group != nil &&
+		slices.ContainsFunc(s.Group.Spec.Databases, func(x v1alpha1.DatabaseSpec) bool {
+			return strings.EqualFold(x.Name, name)
+		})
 }
 
 // outside returns the group's status.outsideDatabases: the databases that are not on every replica.
@@ -33,7 +36,9 @@ func outside(s declared.Server) []v1alpha1.OutsideDatabase {
 
 // lacks reports whether the database is among those that outside returns.
 func lacks(s declared.Server, name string) bool {
-	return slices.ContainsFunc(outside(s), func(x v1alpha1.OutsideDatabase) bool { return strings.EqualFold(x.Name, name) })
+	return slices.ContainsFunc(outside(s), func(x v1alpha1.OutsideDatabase) bool {
+		return strings.EqualFold(x.Name, name)
+	})
 }
 
 // system reports whether the database is the master or msdb of a contained group.

@@ -1,6 +1,6 @@
-// Package declared holds what the reconcilers of SQLServerDatabase and SQLServerLogin objects share. Each such object declares
-// something on a server. This package finds that server and its primary, handles finalizers and duplicates, sends tasks to the
-// instance manager, and writes the common part of the status.
+// Package declared holds what the reconcilers of SQLServerDatabase and SQLServerLogin objects share. Each such object
+// declares something on a server. This package finds that server and its primary, handles finalizers and duplicates,
+// sends tasks to the instance manager, and writes the common part of the status.
 package declared
 
 import (
@@ -27,8 +27,8 @@ import (
 const (
 	// AfterFailure applies after a server did not respond or a statement failed.
 	AfterFailure = 15 * time.Second
-	// ForPerson applies while a person must act, or while the object depends on something that is not watched. AtRest applies
-	// when any relevant change triggers a pass anyway.
+	// ForPerson applies while a person must act, or while the object depends on something that is not watched. AtRest
+	// applies when any relevant change triggers a pass anyway.
 	ForPerson = time.Minute
 	AtRest    = 10 * time.Minute
 )
@@ -36,8 +36,8 @@ const (
 const (
 	// FieldOwner is the field manager of the status and of the objects that the operator creates.
 	FieldOwner = "kubectl-mssql-controller"
-	// finalizerOwner is the field manager of finalizers. It must not begin with "kubectl", because Flux removes the fields of
-	// such managers from the objects that it applies.
+	// finalizerOwner is the field manager of finalizers. It must not begin with "kubectl", because Flux removes the
+	// fields of such managers from the objects that it applies.
 	finalizerOwner = "mssql-operator"
 )
 
@@ -47,18 +47,26 @@ type Object interface {
 	Declaration() v1alpha1.Declaration
 }
 
-// Step does the work that is specific to a kind, and writes the object's status. It returns the delay until the next pass.
+// Step does the work that is specific to a kind, and writes the object's status. It returns the delay
+// until the next pass.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
-// Over runs one pass over the object that req names, using o and all as empty buffers. It maintains the finalizer, and calls
-// look unless the object is being deleted. The items of all are those of the cache, and must not be changed.
+// Over runs one pass over the object that req names, using o and all as empty buffers. It maintains the finalizer, and
+// calls look unless the object is being deleted. The items of all are those of the cache, and must not be changed.
 //
-// For a deleted object it calls drop, if deletionPolicy is Delete and no other object declares the same thing, or if its work
-// is unfinished. The finalizer stays until drop returns no delay and no error.
+// For a deleted object it calls drop, if deletionPolicy is Delete and no other object declares the same thing, or if
+// its work is unfinished. The finalizer stays until drop returns no delay and no error.
 func Over[T interface {
 	Object
 	DeepCopy() T
-}](ctx context.Context, c client.Client, req ctrl.Request, o T, all client.ObjectList, look, drop Step[T]) (ctrl.Result, error) {
+}](
+	ctx context.Context,
+	c client.Client,
+	req ctrl.Request,
+	o T,
+	all client.ObjectList,
+	look, drop Step[T],
+) (ctrl.Result, error) {
 	if err := c.Get(ctx, req.NamespacedName, o); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
@@ -72,7 +80,8 @@ func Over[T interface {
 	}
 	others := same(o, all)
 	for _, x := range others {
-		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" && (c < 0 || (c == 0 && x.GetName() < o.GetName())) {
+		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" &&
+			(c < 0 || (c == 0 && x.GetName() < o.GetName())) {
 			s.Older = x.GetName()
 		}
 	}
@@ -94,7 +103,12 @@ func Over[T interface {
 		changed = controllerutil.RemoveFinalizer(o, d.Finalizer)
 	}
 	if changed {
-		err = c.Patch(ctx, o, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(finalizerOwner))
+		err = c.Patch(
+			ctx,
+			o,
+			client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}),
+			client.FieldOwner(finalizerOwner),
+		)
 		if apierrors.IsConflict(err) {
 			return ctrl.Result{RequeueAfter: firstRetry}, nil // the conflicting change may not trigger a pass
 		}
@@ -107,7 +121,8 @@ func Over[T interface {
 	return ctrl.Result{RequeueAfter: spread(again, o.GetUID())}, err
 }
 
-// spread shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked at the same moment.
+// spread shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked
+// at the same moment.
 func spread(again time.Duration, uid types.UID) time.Duration {
 	if again != AtRest {
 		return again
@@ -126,7 +141,9 @@ func same(o Object, all client.ObjectList) []Object {
 	var out []Object
 	d := o.Declaration()
 	for _, x := range of(d.Server, all) {
-		if x.GetUID() != o.GetUID() && x.GetDeletionTimestamp() == nil && strings.EqualFold(x.Declaration().Name, d.Name) {
+		if x.GetUID() != o.GetUID() &&
+			x.GetDeletionTimestamp() == nil &&
+			strings.EqualFold(x.Declaration().Name, d.Name) {
 			out = append(out, x)
 		}
 	}
@@ -145,10 +162,12 @@ func of(server string, all client.ObjectList) []Object {
 	return out
 }
 
-// Ask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the same object
-// and generation must have different suffixes.
+// Ask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the same
+// object and generation must have different suffixes.
 func (s Server) Ask(ctx context.Context, via tasks.Sender, o Object, suffix string, t ag.Task) (ag.TaskAnswer, error) {
-	t.ID = fmt.Sprintf("%s %s/%s/%d/%d%s", o.Declaration().What, o.GetName(), o.GetUID(), o.GetGeneration(), s.Epoch, suffix)
+	t.ID = fmt.Sprintf(
+		"%s %s/%s/%d/%d%s", o.Declaration().What, o.GetName(), o.GetUID(), o.GetGeneration(), s.Epoch, suffix,
+	)
 	t.AGUID = s.UID
 	t.Epoch = s.Epoch
 	return tasks.Ask(ctx, via, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, t)

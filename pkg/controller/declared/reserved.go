@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// Reserved are the keys of Secrets that the servers of a namespace use. The author of a database or login may have no rights on
-// Secrets, and must not get these values through the operator.
+// Reserved are the keys of Secrets that the servers of a namespace use. The author of a database or login may have no
+// rights on Secrets, and must not get these values through the operator.
 type Reserved []reservation
 
 type reservation struct {
@@ -49,7 +49,8 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 	return r, nil
 }
 
-// Owner returns a server that uses the key, or with an empty key any part of the Secret. It returns "" if there is none.
+// Owner returns a server that uses the key, or with an empty key any part of the Secret. It returns "" if
+// there is none.
 func (r Reserved) Owner(secret, key string) string {
 	for _, x := range r {
 		if x.secret == secret && (key == "" || len(x.keys) == 0 || slices.Contains(x.keys, key)) {
@@ -83,8 +84,8 @@ func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec re
 	r.addFields(server, "", spec)
 }
 
-// addFields finds the references below a field of the spec. By the conventions of Kubernetes their fields have Secret in their
-// names, so a new one is covered without a change here.
+// addFields finds the references below a field of the spec. By the conventions of Kubernetes their fields have Secret
+// in their names, so a new one is covered without a change here.
 func (r *Reserved) addFields(server, field string, v reflect.Value) {
 	switch v = reflect.Indirect(v); {
 	case !v.IsValid() || !v.CanInterface() || v.IsZero():

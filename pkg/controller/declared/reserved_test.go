@@ -18,7 +18,11 @@ import (
 func reservedBy(t *testing.T, kind, spec string) declared.Reserved {
 	t.Helper()
 	server := &unstructured.Unstructured{}
-	text := fmt.Sprintf(`{"apiVersion":"kubectl-mssql.io/v1alpha1","kind":%q,"metadata":{"namespace":"data","name":"other"},"spec":%s}`, kind, spec)
+	text := fmt.Sprintf(
+		`{"apiVersion":"kubectl-mssql.io/v1alpha1","kind":%q,"metadata":{"namespace":"data","name":"other"},"spec":%s}`,
+		kind,
+		spec,
+	)
 	if err := json.Unmarshal([]byte(text), server); err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +35,9 @@ func reservedBy(t *testing.T, kind, spec string) declared.Reserved {
 
 // namingASecret returns, for each place in a schema that can name a Secret, a document that names the Secret x there.
 func namingASecret(s apiextensionsv1.JSONSchemaProps, path string) (documents []string) {
-	if lower := strings.ToLower(path); s.Type == "string" && strings.HasSuffix(lower, "name") && (strings.Contains(lower, "secret") || strings.Contains(s.Description, "of the Secret")) {
+	if lower := strings.ToLower(path); s.Type == "string" &&
+		strings.HasSuffix(lower, "name") &&
+		(strings.Contains(lower, "secret") || strings.Contains(s.Description, "of the Secret")) {
 		return []string{`"x"`}
 	}
 	if s.Items != nil {

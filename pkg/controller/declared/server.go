@@ -111,7 +111,8 @@ func (s Server) hindrance(annotations map[string]string) string {
 func concerns(e event.UpdateEvent) bool {
 	before := server.Of(e.ObjectOld)
 	after := server.Of(e.ObjectNew)
-	if before.Meta().Generation != after.Meta().Generation || !slices.Equal(before.UnavailableDatabases(), after.UnavailableDatabases()) {
+	if before.Meta().Generation != after.Meta().Generation ||
+		!slices.Equal(before.UnavailableDatabases(), after.UnavailableDatabases()) {
 		return true
 	}
 	was := before.Group
@@ -121,12 +122,14 @@ func concerns(e event.UpdateEvent) bool {
 		configuration(was) != configuration(now) || MissingPasswords(was) != MissingPasswords(now))
 }
 
-// MissingPasswords returns a text that changes when a replica is found to lack the password of a master key. g can be nil.
+// MissingPasswords returns a text that changes when a replica is found to lack the password of a master
+// key. g can be nil.
 func MissingPasswords(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if g == nil {
 		return ""
 	}
-	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil && (c.Reason == v1alpha1.ReasonMasterKeyPasswordMissing || c.Reason == v1alpha1.ReasonMasterKeyMayNotOpen) {
+	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
+		(c.Reason == v1alpha1.ReasonMasterKeyPasswordMissing || c.Reason == v1alpha1.ReasonMasterKeyMayNotOpen) {
 		return c.Message
 	}
 	return ""

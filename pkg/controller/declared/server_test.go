@@ -15,7 +15,10 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 	group := func(change func(*v1alpha1.SQLServerAvailabilityGroupStatus)) *v1alpha1.SQLServerAvailabilityGroup {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Status.PrimaryReplica = "demo-0"
-		g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "demo-0", SequenceNumber: 7}, {Name: "demo-1", SequenceNumber: 7}}
+		g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
+			{Name: "demo-0", SequenceNumber: 7},
+			{Name: "demo-1", SequenceNumber: 7},
+		}
 		change(&g.Status)
 		return g
 	}
@@ -23,20 +26,38 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 		change func(*v1alpha1.SQLServerAvailabilityGroupStatus)
 		want   bool
 	}{
-		"nothing":               {change: func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}, want: false},
-		"a secondary is behind": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[1].SequenceNumber = 6 }, want: false},
-		"the configuration":     {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[0].SequenceNumber = 8 }, want: true},
-		"another primary":       {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.PrimaryReplica = "demo-1" }, want: true},
-		"a suspect database": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-			s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "crm"}}
-		}, want: true},
-		"a database on it alone": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-			s.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "crm"}}
-		}, want: true},
+		"nothing": {change: func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}, want: false},
+		"a secondary is behind": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[1].SequenceNumber = 6 },
+			want:   false,
+		},
+		"the configuration": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[0].SequenceNumber = 8 },
+			want:   true,
+		},
+		"another primary": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.PrimaryReplica = "demo-1" },
+			want:   true,
+		},
+		"a suspect database": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+				s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "crm"}}
+			},
+			want: true,
+		},
+		"a database on it alone": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+				s.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "crm"}}
+			},
+			want: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := concerns(event.UpdateEvent{ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}), ObjectNew: group(tt.change)}); got != tt.want {
+			if got := concerns(event.UpdateEvent{
+				ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}),
+				ObjectNew: group(tt.change),
+			}); got != tt.want {
 				t.Errorf("databases are looked at: %v, want %v", got, tt.want)
 			}
 		})

@@ -14,20 +14,22 @@ import (
 // latestFirstCheck is how long a new operator may postpone the check of an object.
 const latestFirstCheck = time.Minute
 
-// Start lets a new operator check all groups before the databases and logins that need nothing. It is safe for concurrent use.
+// Start lets a new operator check all groups before the databases and logins that need nothing. It is
+// safe for concurrent use.
 type Start struct {
 	Clock clock.PassiveClock
 	// GroupsWait reports whether any group waits for its turn.
 	GroupsWait func() bool
 
 	mu sync.Mutex
-	// began is the time of the first pass, which follows the election. seen has the objects that have had a pass in its minute.
+	// began is the time of the first pass, which follows the election. seen has the objects that have had
+	// a pass in its minute.
 	began time.Time
 	seen  map[types.UID]bool
 }
 
-// Delay must be called in each pass. It returns by how long the object's check is postponed, or 0. Only the first pass over an
-// object is postponed, so any event ends the delay. A nil Start postpones nothing.
+// Delay must be called in each pass. It returns by how long the object's check is postponed, or 0. Only the first pass
+// over an object is postponed, so any event ends the delay. A nil Start postpones nothing.
 func (t *Start) Delay(o Object, s Server) time.Duration {
 	if t == nil {
 		return 0

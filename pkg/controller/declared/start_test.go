@@ -24,8 +24,10 @@ type starting struct {
 
 func newStarting() *starting {
 	s := &starting{
-		clock: clocktesting.NewFakeClock(time.Unix(1e9, 0)), groupsWait: true,
-		db: &v1alpha1.SQLServerDatabase{}, server: Server{View: server.Of(&v1alpha1.SQLServerAvailabilityGroup{})},
+		clock:      clocktesting.NewFakeClock(time.Unix(1e9, 0)),
+		groupsWait: true,
+		db:         &v1alpha1.SQLServerDatabase{},
+		server:     Server{View: server.Of(&v1alpha1.SQLServerAvailabilityGroup{})},
 	}
 	s.start = &Start{Clock: s.clock, GroupsWait: func() bool { return s.groupsWait }}
 	s.server.Group.Status.Phase = v1alpha1.PhaseHealthy
@@ -72,7 +74,9 @@ func TestStart_DoesNotPostponeWhatMayNeedWork(t *testing.T) {
 		"an older object":       func(s *starting) { s.server.Older = "other" },
 		"no primary":            func(s *starting) { s.server.Why = "demo has no primary now" },
 		"a degraded group":      func(s *starting) { s.server.Group.Status.Phase = v1alpha1.PhaseDegraded },
-		"an instance":           func(s *starting) { s.server = Server{View: server.Of(&v1alpha1.SQLServerInstance{})} },
+		"an instance": func(s *starting) {
+			s.server = Server{View: server.Of(&v1alpha1.SQLServerInstance{})}
+		},
 	} {
 		s := newStarting()
 		if change(s); s.delay() != 0 {

@@ -16,17 +16,32 @@ import (
 
 // Yes returns a True condition Ready: the server has what the object declares.
 func Yes(message string) metav1.Condition {
-	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: message}
+	return metav1.Condition{
+		Type:    v1alpha1.ConditionReady,
+		Status:  metav1.ConditionTrue,
+		Reason:  v1alpha1.ReasonAsExpected,
+		Message: message,
+	}
 }
 
 // No returns a False condition Ready.
 func No(reason, message string) metav1.Condition {
-	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+	return metav1.Condition{
+		Type:    v1alpha1.ConditionReady,
+		Status:  metav1.ConditionFalse,
+		Reason:  reason,
+		Message: message,
+	}
 }
 
 // Unknown returns the condition Ready for an object whose server cannot be checked.
 func Unknown(reason, message string) metav1.Condition {
-	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
+	return metav1.Condition{
+		Type:    v1alpha1.ConditionReady,
+		Status:  metav1.ConditionUnknown,
+		Reason:  reason,
+		Message: message,
+	}
 }
 
 // Current returns the object's stored condition Ready, or first if it has none yet.
@@ -48,7 +63,8 @@ func Answer(q *v1alpha1.Request, result, reason, message string) *v1alpha1.LastR
 	return &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Result: result, Reason: reason, Message: message}
 }
 
-// Fill sets the status fields that both kinds have: the conditions and, if answer is not nil, the result of the request.
+// Fill sets the status fields that both kinds have: the conditions and, if answer is not nil, the result
+// of the request.
 func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
 	d := o.Declaration()
 	at := metav1.NewTime(now)

@@ -13,13 +13,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// UsableSecret returns the data of a Secret that has [v1alpha1.LabelUsable]. live must read from the API server, because the cache
-// has only the operator's Secrets. If the Secret cannot be used, why is the text for a condition. It is the same for a Secret that
-// is missing and one without the label, so that it does not tell which Secrets exist. keys are those that the caller will use: the
-// label does not open a [Reserved] one.
-func UsableSecret(ctx context.Context, cached, live client.Reader, namespace, name string, keys ...string) (data map[string][]byte, why string, err error) {
+// UsableSecret returns the data of a Secret that has [v1alpha1.LabelUsable]. live must read from the API server,
+// because the cache has only the operator's Secrets. If the Secret cannot be used, why is the text for a condition. It
+// is the same for a Secret that is missing and one without the label, so that it does not tell which Secrets exist.
+// keys are those that the caller will use: the label does not open a [Reserved] one.
+func UsableSecret(
+	ctx context.Context,
+	cached, live client.Reader,
+	namespace, name string,
+	keys ...string,
+) (data map[string][]byte, why string, err error) {
 	if slices.Contains(keys, v1alpha1.MasterKeyPasswordKey) {
-		return nil, "the key " + v1alpha1.MasterKeyPasswordKey + " is only for the password of a master key; name another key", nil
+		return nil, "the key " + v1alpha1.MasterKeyPasswordKey +
+			" is only for the password of a master key; name another key", nil
 	}
 	secret, why, err := Usable(ctx, cached, live, namespace, name, keys...)
 	if secret == nil {
@@ -29,9 +35,15 @@ func UsableSecret(ctx context.Context, cached, live client.Reader, namespace, na
 }
 
 // Usable is [UsableSecret] for the whole object, and also for the password of a master key.
-func Usable(ctx context.Context, cached, live client.Reader, namespace, name string, keys ...string) (_ *corev1.Secret, why string, err error) {
+func Usable(
+	ctx context.Context,
+	cached, live client.Reader,
+	namespace, name string,
+	keys ...string,
+) (_ *corev1.Secret, why string, err error) {
 	var secret corev1.Secret
-	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); err != nil && !apierrors.IsNotFound(err) {
+	if err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); err != nil &&
+		!apierrors.IsNotFound(err) {
 		return nil, "", fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	if secret.Labels[v1alpha1.LabelUsable] != "true" {
@@ -44,7 +56,10 @@ func Usable(ctx context.Context, cached, live client.Reader, namespace, name str
 	}
 	for _, key := range keys {
 		if server := used.Owner(name, key); server != "" {
-			return nil, fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no database can use it; name another Secret", key, name, server), nil
+			return nil, fmt.Sprintf(
+				"the key %s of Secret %s belongs to the server %s, and no database can use it; name another Secret",
+				key, name, server,
+			), nil
 		}
 		if IsRecoveryKey(secret.Data[key]) {
 			return nil, fmt.Sprintf("the key %s of Secret %s holds a recovery key; name another Secret", key, name), nil

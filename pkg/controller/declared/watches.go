@@ -29,13 +29,15 @@ const (
 	passLimit = 2 * time.Minute
 )
 
-// Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own queue, so
-// that it cannot delay a failover. list must return an empty list of that kind.
+// Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
+// queue, so that it cannot delay a failover. list must return an empty list of that kind.
 func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.Builder {
 	what := o.Declaration().What
 	ofServer := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, server client.Object) []reconcile.Request {
 		all := list()
-		if err := mgr.GetClient().List(ctx, all, client.InNamespace(server.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+		if err := mgr.GetClient().List(
+			ctx, all, client.InNamespace(server.GetNamespace()), client.UnsafeDisableDeepCopy,
+		); err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "list "+what+"s", "namespace", server.GetNamespace())
 			return nil
 		}
@@ -47,14 +49,20 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 	})
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(what).
-		For(o, builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
-		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns})).
+		For(o, builder.WithPredicates(predicate.Or[client.Object](
+			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
+		))).
+		Watches(
+			&v1alpha1.SQLServerAvailabilityGroup{},
+			ofServer,
+			builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns}),
+		).
 		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns})).
 		WithOptions(options())
 }
 
-// ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also watches
-// the condition that reports on it, because the server's reconciler can overwrite that with an earlier value.
+// ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also
+// watches the condition that reports on it, because the server's reconciler can overwrite that with an earlier value.
 func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
 	of := func(o client.Object) *metav1.Condition {
 		return meta.FindStatusCondition(server.Of(o).Status().Conditions, condition)
@@ -73,6 +81,8 @@ func options() controller.Options {
 		MaxConcurrentReconciles: workers,
 		ReconciliationTimeout:   passLimit,
 		NewQueue:                queues.New,
-		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
+			firstRetry, lastRetry,
+		),
 	}
 }

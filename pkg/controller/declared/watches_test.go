@@ -41,14 +41,24 @@ func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(n
 	config := env.Config
 
 	options := ctrlconfig.Controller{SkipNameValidation: new(true), EnableWarmup: new(true)}
-	mgr, err := ctrl.NewManager(config, ctrl.Options{Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"}, Controller: options})
+	mgr, err := ctrl.NewManager(config, ctrl.Options{
+		Scheme:     scheme,
+		Metrics:    metricsserver.Options{BindAddress: "0"},
+		Controller: options,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	recorder := events.NewFakeRecorder(100)
 	for _, r := range []interface{ SetupWithManager(ctrl.Manager) error }{
 		&database.Reconciler{Client: mgr.GetClient(), Tasks: m, Clock: clock.RealClock{}, Recorder: recorder},
-		&login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: m, Clock: clock.RealClock{}, Recorder: recorder},
+		&login.Reconciler{
+			Client:   mgr.GetClient(),
+			Live:     mgr.GetAPIReader(),
+			Tasks:    m,
+			Clock:    clock.RealClock{},
+			Recorder: recorder,
+		},
 	} {
 		if err := r.SetupWithManager(mgr); err != nil {
 			t.Fatal(err)
@@ -89,10 +99,11 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	says := func(text string, within time.Duration) {
 		t.Helper()
 		for _, o := range []declared.Object{db, l} {
-			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, within, true, func(ctx context.Context) (bool, error) {
-				err := api.Get(ctx, client.ObjectKeyFromObject(o), o)
-				return strings.Contains(declared.Current(o, declared.Unknown("", "")).Message, text), err
-			})
+			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, within, true,
+				func(ctx context.Context) (bool, error) {
+					err := api.Get(ctx, client.ObjectKeyFromObject(o), o)
+					return strings.Contains(declared.Current(o, declared.Unknown("", "")).Message, text), err
+				})
 			if err != nil {
 				t.Fatalf("%s does not say %q: %v, %+v", o.GetName(), text, err, o.Declaration().Conditions)
 			}
@@ -116,7 +127,9 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 	long.Only(t, "waits for a poll of the Secret")
 	t.Parallel()
-	api, create := startQueues(t, &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone, Login: &ag.LoginResult{SID: "A1B2"}}})
+	api, create := startQueues(t, &declaredtest.Manager{
+		Answer: ag.TaskAnswer{State: ag.TaskDone, Login: &ag.LoginResult{SID: "A1B2"}},
+	})
 	i := &v1alpha1.SQLServerInstance{}
 	i.Spec.AcceptEula, i.Spec.Storage.DataVolumeSize = "Y", resource.MustParse("1Gi")
 	create("single", i)
@@ -131,15 +144,19 @@ func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 	create("mine", mine)
 	l := &v1alpha1.SQLServerLogin{}
 	l.Spec.ServerRef.Name = "single"
-	l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "password"}
+	l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+		Key:                  "password",
+	}
 	create("web", l)
 	published := func(password string) {
 		t.Helper()
-		err := wait.PollUntilContextTimeout(t.Context(), time.Second, declared.AtRest/4, false, func(ctx context.Context) (bool, error) {
-			s := &corev1.Secret{}
-			err := api.Get(ctx, client.ObjectKey{Namespace: "default", Name: l.ConnectionSecretName()}, s)
-			return string(s.Data["password"]) == password, client.IgnoreNotFound(err)
-		})
+		err := wait.PollUntilContextTimeout(t.Context(), time.Second, declared.AtRest/4, false,
+			func(ctx context.Context) (bool, error) {
+				s := &corev1.Secret{}
+				err := api.Get(ctx, client.ObjectKey{Namespace: "default", Name: l.ConnectionSecretName()}, s)
+				return string(s.Data["password"]) == password, client.IgnoreNotFound(err)
+			})
 		if err != nil {
 			t.Fatalf("the connection Secret lacks the password: %v", err)
 		}

@@ -13,8 +13,9 @@ import (
 // AnnotationTestAccount on the instance of a restore test is restoreTest.serviceAccountName of its source.
 const AnnotationTestAccount = v1alpha1.Group + "/restore-test-account"
 
-// accountName is the name of the pods' ServiceAccount. The suffix keeps a restore test from taking a name, and with it rights, that
-// is meant for another workload. It is checked here too, because the API server does not validate annotations.
+// accountName is the name of the pods' ServiceAccount. The suffix keeps a restore test from taking a
+// name, and with it rights, that is meant for another workload. It is checked here too, because the API
+// server does not validate annotations.
 func (s Server) accountName() string {
 	if s.Instance.IsRestoreTest() {
 		if name := s.Instance.Annotations[AnnotationTestAccount]; strings.HasSuffix(name, "-restore-test") {
@@ -24,7 +25,8 @@ func (s Server) accountName() string {
 	return v1alpha1.ServiceAccountName(s.Name)
 }
 
-// ServiceAccount returns the pods' account. Its token is not mounted automatically; the pod has an explicit volume for it.
+// ServiceAccount returns the pods' account. Its token is not mounted automatically; the pod has an
+// explicit volume for it.
 func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	no := false
 	meta := s.meta(s.accountName())
@@ -45,13 +47,17 @@ func (s Server) Role() *rbacv1.Role {
 		resource = "sqlserveravailabilitygroups"
 	}
 	rules := []rbacv1.PolicyRule{{
-		APIGroups: []string{v1alpha1.Group}, Resources: []string{resource},
-		ResourceNames: []string{s.Name}, Verbs: []string{"get"},
+		APIGroups:     []string{v1alpha1.Group},
+		Resources:     []string{resource},
+		ResourceNames: []string{s.Name},
+		Verbs:         []string{"get"},
 	}}
 	if s.External() {
 		rules = append(rules, rbacv1.PolicyRule{
-			APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"},
-			ResourceNames: []string{v1alpha1.LeaseName(s.Name)}, Verbs: []string{"get", "update", "watch"},
+			APIGroups:     []string{"coordination.k8s.io"},
+			Resources:     []string{"leases"},
+			ResourceNames: []string{v1alpha1.LeaseName(s.Name)},
+			Verbs:         []string{"get", "update", "watch"},
 		})
 	}
 	return &rbacv1.Role{

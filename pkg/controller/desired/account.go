@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// AccountMetadata returns the entries of spec.serviceAccount that Kubernetes accepts, and the keys of the others. An invalid
-// entry would make the API server refuse the ServiceAccount, without which no pod can be created.
+// AccountMetadata returns the entries of spec.serviceAccount that Kubernetes accepts, and the keys of the others. An
+// invalid entry would make the API server refuse the ServiceAccount, without which no pod can be created.
 func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []string) {
 	if s.Spec.ServiceAccount == nil {
 		return valid, nil
@@ -33,8 +33,8 @@ func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []
 	return valid, invalid
 }
 
-// AccountDigest returns a hash of the ServiceAccount's annotations that the webhook of a cloud identity copies into a pod when
-// the pod is created, or "" if there are none. Others, such as that of GKE, apply to running pods.
+// AccountDigest returns a hash of the ServiceAccount's annotations that the webhook of a cloud identity copies into a
+// pod when the pod is created, or "" if there are none. Others, such as that of GKE, apply to running pods.
 func (s Server) AccountDigest() string {
 	account, _ := s.AccountMetadata()
 	maps.DeleteFunc(account.Annotations, func(key, _ string) bool {

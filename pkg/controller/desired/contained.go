@@ -10,8 +10,8 @@ import (
 // DirMachineKey is where the instance manager expects the Secret of a contained group.
 const DirMachineKey = "/etc/kubectl-mssql/machine-key"
 
-// MachineKeySecret holds what the replicas of a contained group have in common. It has no owner reference, because the volumes outlive
-// the resource, and a replica that is added to them needs their key.
+// MachineKeySecret holds what the replicas of a contained group have in common. It has no owner reference, because the
+// volumes outlive the resource, and a replica that is added to them needs their key.
 func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
 	secret := s.secret(v1alpha1.MachineKeySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.MachineKeyEntry: key, v1alpha1.MachineKeyLoginEntry: []byte(password)})
@@ -19,15 +19,21 @@ func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
 	return secret
 }
 
-// mountMachineKey adds that Secret to the pod of a contained group. It is optional, because a volume that has the key does without it.
+// mountMachineKey adds that Secret to the pod of a contained group. It is optional, because a volume that
+// has the key does without it.
 func (s Server) mountMachineKey(spec *corev1.PodSpec) {
 	if s.Group.Contained() == "" {
 		return
 	}
 	const name = "kubectl-mssql-machine-key"
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-		SecretName: v1alpha1.MachineKeySecretName(s.Name), Optional: ptr.To(true), DefaultMode: ptr.To(int32(0o440)),
-	}}})
+	spec.Volumes = append(spec.Volumes, corev1.Volume{
+		Name: name,
+		VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+			SecretName:  v1alpha1.MachineKeySecretName(s.Name),
+			Optional:    ptr.To(true),
+			DefaultMode: ptr.To(int32(0o440)),
+		}},
+	})
 	c := &spec.Containers[0]
 	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: DirMachineKey, ReadOnly: true})
 }

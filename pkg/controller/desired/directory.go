@@ -23,12 +23,25 @@ func (s Server) mountDirectory(spec *corev1.PodSpec) {
 	if s.Directory == nil {
 		return
 	}
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volumeDirectory, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-		SecretName: v1alpha1.DirectorySecretName(s.Name), DefaultMode: new(int32(0o440)),
-	}}})
+	spec.Volumes = append(spec.Volumes, corev1.Volume{
+		Name: volumeDirectory,
+		VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+			SecretName:  v1alpha1.DirectorySecretName(s.Name),
+			DefaultMode: new(int32(0o440)),
+		}},
+	})
 	c := &spec.Containers[0]
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeDirectory, MountPath: directory.Dir, ReadOnly: true},
-		corev1.VolumeMount{Name: volumeDirectory, MountPath: "/etc/krb5.conf", SubPath: directory.FileKrb5, ReadOnly: true})
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{
+		Name:      volumeDirectory,
+		MountPath: directory.Dir,
+		ReadOnly:  true,
+	},
+		corev1.VolumeMount{
+			Name:      volumeDirectory,
+			MountPath: "/etc/krb5.conf",
+			SubPath:   directory.FileKrb5,
+			ReadOnly:  true,
+		})
 	// Kerberos records the tickets that it has accepted in /var/tmp otherwise, which is read-only.
 	if !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "KRB5RCACHEDIR" }) {
 		c.Env = append(c.Env, corev1.EnvVar{Name: "KRB5RCACHEDIR", Value: "/tmp"})
@@ -40,11 +53,14 @@ func MountsDirectory(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == volumeDirectory })
 }
 
-// ServicePrincipals returns the names for which clients ask for tickets. Some drivers add the cluster's domain to a host name.
+// ServicePrincipals returns the names for which clients ask for tickets. Some drivers add the cluster's
+// domain to a host name.
 func (s Server) ServicePrincipals(clusterDomain string) (names []string) {
 	services := s.Services()[1:]
 	add := func(host string, service *corev1.Service) {
-		if name := fmt.Sprintf("%s%s:%d", directory.Service, host, service.Spec.Ports[0].Port); !strings.Contains(host, "*") && !slices.Contains(names, name) {
+		if name := fmt.Sprintf(
+			"%s%s:%d", directory.Service, host, service.Spec.Ports[0].Port,
+		); !strings.Contains(host, "*") && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -71,8 +71,10 @@ func instance(t *testing.T) Server {
 
 func podOptions() PodOptions {
 	return PodOptions{
-		OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent,
-		ConfigKey: "instance.json", ConfigDigest: "c0ffee",
+		OperatorImage:      "example.com/operator:1",
+		OperatorPullPolicy: corev1.PullIfNotPresent,
+		ConfigKey:          "instance.json",
+		ConfigDigest:       "c0ffee",
 	}
 }
 
@@ -91,8 +93,11 @@ func objects(s Server) []runtime.Object {
 	}
 	last := s.Replicas[len(s.Replicas)-1]
 	tls := ReplicaTLS{
-		ServerCert: []byte("server cert"), ServerKey: []byte("server key"),
-		ManagerCert: []byte("manager cert"), ManagerKey: []byte("manager key"), CA: []byte("ca"),
+		ServerCert:  []byte("server cert"),
+		ServerKey:   []byte("server key"),
+		ManagerCert: []byte("manager cert"),
+		ManagerKey:  []byte("manager key"),
+		CA:          []byte("ca"),
 	}
 	return append(out, s.ReplicaTLSSecret(last, tls), s.DataClaim(last), s.Pod(last, podOptions()))
 }
@@ -189,12 +194,18 @@ func TestDigestChangesWithWhatNeedsARestartAndWithNothingElse(t *testing.T) {
 	}
 	unchanged := of(func(*v1alpha1.SQLServerAvailabilityGroup) {})
 	for name, change := range map[string]func(*v1alpha1.SQLServerAvailabilityGroup){
-		"image":       func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Image = "other" },
-		"mssqlConf":   func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.MSSQLConf = map[string]string{"a.b": "c"} },
-		"timezone":    func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Timezone = "UTC" },
-		"resources":   func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources = corev1.ResourceRequirements{} },
-		"sa Secret":   func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef.Name = "x" },
-		"environment": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "A"}} },
+		"image": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Image = "other" },
+		"mssqlConf": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.MSSQLConf = map[string]string{"a.b": "c"}
+		},
+		"timezone": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Timezone = "UTC" },
+		"resources": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.Resources = corev1.ResourceRequirements{}
+		},
+		"sa Secret": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef.Name = "x" },
+		"environment": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "A"}}
+		},
 	} {
 		if of(change) == unchanged {
 			t.Errorf("%s: the digest stayed the same", name)
@@ -219,12 +230,17 @@ func TestEveryContainerHasLimitsWhenTheServerHas(t *testing.T) {
 	t.Parallel()
 	s := group(t)
 	s.Spec.Resources = corev1.ResourceRequirements{
-		Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("2"), corev1.ResourceMemory: resource.MustParse("4Gi")},
+		Limits: corev1.ResourceList{
+			corev1.ResourceCPU:    resource.MustParse("2"),
+			corev1.ResourceMemory: resource.MustParse("4Gi"),
+		},
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")},
 	}
 	spec := s.Pod("shop-0", podOptions()).Spec
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		if c.Resources.Limits.Cpu().IsZero() || c.Resources.Limits.Memory().IsZero() || c.Resources.Requests.Cpu().IsZero() {
+		if c.Resources.Limits.Cpu().IsZero() ||
+			c.Resources.Limits.Memory().IsZero() ||
+			c.Resources.Requests.Cpu().IsZero() {
 			t.Errorf("a quota on limits refuses container %s: %+v", c.Name, c.Resources)
 		}
 	}
@@ -245,16 +261,23 @@ func TestAUsersVariablesDoNotReplaceThePodsIdentity(t *testing.T) {
 	t.Parallel()
 	s := group(t)
 	s.Spec.AdditionalEnvVars = []corev1.EnvVar{
-		{Name: "POD_NAME", Value: "shop-1"}, {Name: "POD_NAMESPACE", Value: "x"}, {Name: "POD_UID", Value: "x"},
-		{Name: "POD_IP", Value: "x"}, {Name: "NODE_NAME", Value: "x"}, {Name: "MSSQL_COLLATION", Value: "Latin1_General_CI_AS"},
+		{Name: "POD_NAME", Value: "shop-1"},
+		{Name: "POD_NAMESPACE", Value: "x"},
+		{Name: "POD_UID", Value: "x"},
+		{Name: "POD_IP", Value: "x"},
+		{Name: "NODE_NAME", Value: "x"},
+		{Name: "MSSQL_COLLATION", Value: "Latin1_General_CI_AS"},
 	}
 	got := map[string][]corev1.EnvVar{}
 	for _, e := range s.Pod("shop-0", podOptions()).Spec.Containers[0].Env {
 		got[e.Name] = append(got[e.Name], e)
 	}
 	for name, path := range map[string]string{
-		"POD_NAME": "metadata.name", "POD_NAMESPACE": "metadata.namespace", "POD_UID": "metadata.uid",
-		"POD_IP": "status.podIP", "NODE_NAME": "spec.nodeName",
+		"POD_NAME":      "metadata.name",
+		"POD_NAMESPACE": "metadata.namespace",
+		"POD_UID":       "metadata.uid",
+		"POD_IP":        "status.podIP",
+		"NODE_NAME":     "spec.nodeName",
 	} {
 		if e := got[name]; len(e) != 1 || e[0].ValueFrom == nil || e[0].ValueFrom.FieldRef.FieldPath != path {
 			t.Errorf("%s is %v, want the pod's own %s", name, e, path)
@@ -269,24 +292,40 @@ func TestPinningAddsTheNodeToEveryTermOfTheUsersAffinity(t *testing.T) {
 	t.Parallel()
 	s := group(t)
 	s.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{
-			{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: "disk", Operator: corev1.NodeSelectorOpExists}}},
-			{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: "fast", Operator: corev1.NodeSelectorOpExists}}},
-		}},
+		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+			NodeSelectorTerms: []corev1.NodeSelectorTerm{
+				{
+					MatchExpressions: []corev1.NodeSelectorRequirement{{
+						Key:      "disk",
+						Operator: corev1.NodeSelectorOpExists,
+					}},
+				},
+				{
+					MatchExpressions: []corev1.NodeSelectorRequirement{{
+						Key:      "fast",
+						Operator: corev1.NodeSelectorOpExists,
+					}},
+				},
+			},
+		},
 	}}
 	o := podOptions()
 	free := s.Pod("shop-0", o)
 	o.Node = "node-b"
 	pinned := s.Pod("shop-0", o)
 	for _, term := range pinned.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
-		if !slices.ContainsFunc(term.MatchFields, func(r corev1.NodeSelectorRequirement) bool { return slices.Contains(r.Values, "node-b") }) {
+		if !slices.ContainsFunc(term.MatchFields, func(r corev1.NodeSelectorRequirement) bool {
+			return slices.Contains(r.Values, "node-b")
+		}) {
 			t.Errorf("a term does not name the node: %v", term)
 		}
 	}
 	if pinned.Annotations[v1alpha1.AnnotationDigest] != free.Annotations[v1alpha1.AnnotationDigest] {
 		t.Error("pinning changed the digest")
 	}
-	if terms := s.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms; len(terms[0].MatchFields) != 0 {
+	if terms := s.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms; len(
+		terms[0].MatchFields,
+	) != 0 {
 		t.Error("pinning changed the resource's own affinity")
 	}
 }

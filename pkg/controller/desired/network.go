@@ -21,8 +21,8 @@ const (
 	PortNameManager  = "manager"
 )
 
-// HeadlessService returns the Service that gives every pod a DNS name. It includes pods that are not ready, because replicas
-// must find each other while they start.
+// HeadlessService returns the Service that gives every pod a DNS name. It includes pods that are not ready, because
+// replicas must find each other while they start.
 func (s Server) HeadlessService() *corev1.Service {
 	svc := s.service(s.Name)
 	ports := []corev1.ServicePort{port(PortNameTDS, s.Port(), PortNameTDS)}
@@ -31,8 +31,11 @@ func (s Server) HeadlessService() *corev1.Service {
 	}
 	ports = append(ports, port(PortNameManager, v1alpha1.PortManager, PortNameManager))
 	svc.Spec = corev1.ServiceSpec{
-		Type: corev1.ServiceTypeClusterIP, ClusterIP: corev1.ClusterIPNone,
-		PublishNotReadyAddresses: true, Selector: s.Selector(), Ports: ports,
+		Type:                     corev1.ServiceTypeClusterIP,
+		ClusterIP:                corev1.ClusterIPNone,
+		PublishNotReadyAddresses: true,
+		Selector:                 s.Selector(),
+		Ports:                    ports,
 	}
 	return svc
 }
@@ -42,11 +45,17 @@ func (s Server) service(name string) *corev1.Service {
 }
 
 func port(name string, number int32, target string) corev1.ServicePort {
-	return corev1.ServicePort{Name: name, Port: number, TargetPort: intstr.FromString(target), Protocol: corev1.ProtocolTCP}
+	return corev1.ServicePort{
+		Name:       name,
+		Port:       number,
+		TargetPort: intstr.FromString(target),
+		Protocol:   corev1.ProtocolTCP,
+	}
 }
 
-// PodDisruptionBudget returns a budget that allows one eviction at a time. It returns nil for a single server, whose budget
-// would only block drains. It uses an absolute minAvailable, because maxUnavailable requires an owner with a scale subresource.
+// PodDisruptionBudget returns a budget that allows one eviction at a time. It returns nil for a single
+// server, whose budget would only block drains. It uses an absolute minAvailable, because maxUnavailable
+// requires an owner with a scale subresource.
 func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 	if len(s.Replicas) < 2 {
 		return nil
@@ -66,8 +75,8 @@ func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 // DefaultDomain is the DNS domain of most clusters.
 const DefaultDomain = "cluster.local"
 
-// DNSNames returns the subject alternative names of a replica's certificate: every name by which the replica is reached in a
-// cluster with this DNS domain, including the Services that route to it.
+// DNSNames returns the subject alternative names of a replica's certificate: every name by which the replica is reached
+// in a cluster with this DNS domain, including the Services that route to it.
 func (s Server) DNSNames(replica, domain string) []string {
 	host := v1alpha1.HostName(replica)
 	names := []string{host}
@@ -96,8 +105,8 @@ func (s Server) DNSNames(replica, domain string) []string {
 	return names
 }
 
-// OwnNames returns the DNS names that a user's certificate must have: those that the operator verifies, and those that clients
-// use.
+// OwnNames returns the DNS names that a user's certificate must have: those that the operator verifies,
+// and those that clients use.
 func (s Server) OwnNames() []string {
 	var names []string
 	for _, replica := range s.Replicas {
@@ -109,8 +118,8 @@ func (s Server) OwnNames() []string {
 	return append(names, s.Spec.TLS.DNSNames...)
 }
 
-// serviceNames returns the names of the Services for clients. It includes disabled ones, so that the certificate is still valid
-// when they are enabled again.
+// serviceNames returns the names of the Services for clients. It includes disabled ones, so that the certificate is
+// still valid when they are enabled again.
 func (s Server) serviceNames() []string {
 	var names []string
 	if s.Group == nil {

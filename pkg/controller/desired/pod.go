@@ -1,12 +1,13 @@
 package desired
 
 import (
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
-	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
@@ -31,8 +32,8 @@ type PodOptions struct {
 	// OperatorImage is the image of this program, for the init container.
 	OperatorImage      string
 	OperatorPullPolicy corev1.PullPolicy
-	// ConfigKey is the key of the instance manager's file in the ConfigMap. ConfigDigest is a hash of the other inputs whose
-	// change requires a restart.
+	// ConfigKey is the key of the instance manager's file in the ConfigMap. ConfigDigest is a hash of the other inputs
+	// whose change requires a restart.
 	ConfigKey, ConfigDigest string
 	// Restart is the ID of the latest restart request. It is not part of the digest.
 	Restart string
@@ -40,15 +41,16 @@ type PodOptions struct {
 	Node string
 	// Avoid are nodes on which the pod must not run. They are not part of the digest.
 	Avoid []string
-	// WithoutSASecret lets the pod start while the Secret with the password of sa is missing. Normally pods require the Secret,
-	// because the kubelet then keeps their copy if the Secret is deleted. It is not part of the digest.
+	// WithoutSASecret lets the pod start while the Secret with the password of sa is missing. Normally pods require the
+	// Secret, because the kubelet then keeps their copy if the Secret is deleted. It is not part of the digest.
 	WithoutSASecret bool
-	// PlatformUser says that the platform assigns user IDs in the namespace, as OpenShift does. It is not part of the digest.
+	// PlatformUser says that the platform assigns user IDs in the namespace, as OpenShift does. It is not
+	// part of the digest.
 	PlatformUser bool
 }
 
-// Pod returns the pod of one replica. Its annotation v1alpha1.AnnotationDigest holds a hash of its inputs, by which an outdated
-// pod is recognized.
+// Pod returns the pod of one replica. Its annotation v1alpha1.AnnotationDigest holds a hash of its inputs, by which an
+// outdated pod is recognized.
 func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	spec := s.BasePodSpec(o.PlatformUser)
 	spec.Hostname = v1alpha1.HostName(replica)
@@ -67,7 +69,8 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name: replica, Namespace: s.Namespace,
+			Name:            replica,
+			Namespace:       s.Namespace,
 			Labels:          mergeMaps(s.Spec.PodLabels, s.ReplicaLabels(replica)),
 			Annotations:     s.podAnnotations(),
 			OwnerReferences: []metav1.OwnerReference{s.Owner()},
@@ -95,8 +98,8 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	return pod
 }
 
-// GracePeriodSeconds returns how long a pod may take to stop: the time for a switchover, for a clean shutdown of the server,
-// and for the instance manager's own exit.
+// GracePeriodSeconds returns how long a pod may take to stop: the time for a switchover, for a clean shutdown of the
+// server, and for the instance manager's own exit.
 func (s Server) GracePeriodSeconds() int64 {
 	const own = 10
 	stop := s.Spec.TerminationGracePeriodSeconds
@@ -118,14 +121,16 @@ func (s Server) GracePeriodSeconds() int64 {
 }
 
 func (s Server) podAnnotations() map[string]string {
-	// Mirroring traffic and TDS negotiate TLS themselves, and the proxy of a service mesh breaks both (server-first protocols).
+	// Mirroring traffic and TDS negotiate TLS themselves, and the proxy of a service mesh breaks both
+	// (server-first protocols).
 	base := map[string]string{
 		"sidecar.istio.io/inject":                 "false",
 		"linkerd.io/inject":                       "disabled",
 		"kubectl.kubernetes.io/default-container": v1alpha1.ContainerName,
 	}
 	if len(s.Replicas) > 1 {
-		// Cluster Autoscaler does not remove a node with emptyDir volumes otherwise. The disruption budget still limits its evictions.
+		// Cluster Autoscaler does not remove a node with emptyDir volumes otherwise. The disruption
+		// budget still limits its evictions.
 		base[SafeToEvict] = "true"
 	}
 	return mergeMaps(base, s.Spec.PodAnnotations)
@@ -134,7 +139,9 @@ func (s Server) podAnnotations() map[string]string {
 // initContainer copies the instance manager into the pod.
 func (s Server) initContainer(o PodOptions) corev1.Container {
 	return corev1.Container{
-		Name: v1alpha1.InitContainerName, Image: o.OperatorImage, ImagePullPolicy: o.OperatorPullPolicy,
+		Name:            v1alpha1.InitContainerName,
+		Image:           o.OperatorImage,
+		ImagePullPolicy: o.OperatorPullPolicy,
 		// The image's entry point is the program itself.
 		Args:            []string{"instance", "install", program},
 		VolumeMounts:    []corev1.VolumeMount{{Name: v1alpha1.VolumeController, MountPath: DirController}},
@@ -143,15 +150,16 @@ func (s Server) initContainer(o PodOptions) corev1.Container {
 	}
 }
 
-// initResources returns the server's resources for the init container. The two never run at the same time, so the pod requests
-// no more, and a quota or limit range that accepts the server accepts both containers.
+// initResources returns the server's resources for the init container. The two never run at the same time, so the pod
+// requests no more, and a quota or limit range that accepts the server accepts both containers.
 func (s Server) initResources() corev1.ResourceRequirements {
 	r := s.Spec.Resources
 	if len(r.Requests)+len(r.Limits) > 0 {
 		return corev1.ResourceRequirements{Requests: r.Requests, Limits: r.Limits}
 	}
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{
-		corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi"),
+		corev1.ResourceCPU:    resource.MustParse("10m"),
+		corev1.ResourceMemory: resource.MustParse("32Mi"),
 	}}
 }
 
@@ -160,16 +168,22 @@ func (s Server) container() corev1.Container {
 	if s.Group != nil {
 		ports = append(ports, containerPort(PortNameEndpoint, s.EndpointPort()))
 	}
-	ports = append(ports, containerPort(PortNameProbes, v1alpha1.PortProbes), containerPort(PortNameManager, v1alpha1.PortManager))
+	ports = append(
+		ports,
+		containerPort(PortNameProbes, v1alpha1.PortProbes),
+		containerPort(PortNameManager, v1alpha1.PortManager),
+	)
 	return corev1.Container{
-		Name: v1alpha1.ContainerName, Image: s.Spec.Image, ImagePullPolicy: s.Spec.ImagePullPolicy,
-		Command:      []string{program},
-		Args:         []string{"instance", "run", "--config", DirConfig + "/instance.json"},
-		Env:          s.env(),
-		EnvFrom:      s.envFrom(),
-		Ports:        ports,
-		Resources:    s.Spec.Resources,
-		VolumeMounts: append(mounts(), s.usersMounts()...),
+		Name:            v1alpha1.ContainerName,
+		Image:           s.Spec.Image,
+		ImagePullPolicy: s.Spec.ImagePullPolicy,
+		Command:         []string{program},
+		Args:            []string{"instance", "run", "--config", DirConfig + "/instance.json"},
+		Env:             s.env(),
+		EnvFrom:         s.envFrom(),
+		Ports:           ports,
+		Resources:       s.Spec.Resources,
+		VolumeMounts:    append(mounts(), s.usersMounts()...),
 		// The first start creates the system databases and may upgrade them, so allow 10 minutes.
 		StartupProbe:  probe("/startup", 5, 5, 120),
 		LivenessProbe: probe("/live", 10, 5, 6),
@@ -187,7 +201,13 @@ func containerPort(name string, number int32) corev1.ContainerPort {
 func probe(path string, period, timeout, failures int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
-			Path: path, Port: intstr.FromString(PortNameProbes), Scheme: corev1.URISchemeHTTP}},
-		PeriodSeconds: period, TimeoutSeconds: timeout, FailureThreshold: failures, SuccessThreshold: 1,
+			Path:   path,
+			Port:   intstr.FromString(PortNameProbes),
+			Scheme: corev1.URISchemeHTTP,
+		}},
+		PeriodSeconds:    period,
+		TimeoutSeconds:   timeout,
+		FailureThreshold: failures,
+		SuccessThreshold: 1,
 	}
 }

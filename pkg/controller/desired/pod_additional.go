@@ -11,15 +11,27 @@ const volumeProductKey = "product-key"
 func (s Server) usersVolumes() []corev1.Volume {
 	var out []corev1.Volume
 	if ref := s.Spec.ProductKeySecretRef; ref != nil {
-		out = append(out, corev1.Volume{Name: volumeProductKey, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-			SecretName: ref.Name, Items: []corev1.KeyToPath{{Key: ref.Key, Path: "key"}}, DefaultMode: ptr.To(int32(0o440)),
-		}}})
+		out = append(out, corev1.Volume{
+			Name: volumeProductKey,
+			VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+				SecretName:  ref.Name,
+				Items:       []corev1.KeyToPath{{Key: ref.Key, Path: "key"}},
+				DefaultMode: ptr.To(int32(0o440)),
+			}},
+		})
 	}
 	for _, v := range s.Spec.AdditionalVolumes {
-		out = append(out, corev1.Volume{Name: v.Name, VolumeSource: corev1.VolumeSource{
-			ConfigMap: v.ConfigMap, Secret: v.Secret, Projected: v.Projected,
-			PersistentVolumeClaim: v.PersistentVolumeClaim, EmptyDir: v.EmptyDir, CSI: v.CSI,
-		}})
+		out = append(out, corev1.Volume{
+			Name: v.Name,
+			VolumeSource: corev1.VolumeSource{
+				ConfigMap:             v.ConfigMap,
+				Secret:                v.Secret,
+				Projected:             v.Projected,
+				PersistentVolumeClaim: v.PersistentVolumeClaim,
+				EmptyDir:              v.EmptyDir,
+				CSI:                   v.CSI,
+			},
+		})
 	}
 	return out
 }
@@ -31,7 +43,12 @@ func (s Server) usersMounts() []corev1.VolumeMount {
 		out = append(out, corev1.VolumeMount{Name: volumeProductKey, MountPath: DirProductKey, ReadOnly: true})
 	}
 	for _, m := range s.Spec.AdditionalVolumeMounts {
-		out = append(out, corev1.VolumeMount{Name: m.Name, MountPath: m.MountPath, SubPath: m.SubPath, ReadOnly: m.ReadOnly})
+		out = append(out, corev1.VolumeMount{
+			Name:      m.Name,
+			MountPath: m.MountPath,
+			SubPath:   m.SubPath,
+			ReadOnly:  m.ReadOnly,
+		})
 	}
 	return out
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// inputs are the settings whose change requires a new pod. The digest is computed from them instead of from the pod, so that a
-// newer operator that builds the pod differently restarts no server. A new field must have omitempty, or every digest changes.
+// inputs are the settings whose change requires a new pod. The digest is computed from them instead of
+// from the pod, so that a newer operator that builds the pod differently restarts no server. A new field
+// must have omitempty, or every digest changes.
 type inputs struct {
 	Image           string                            `json:"image"`
 	Edition         v1alpha1.Edition                  `json:"edition"`
@@ -40,15 +41,25 @@ type inputs struct {
 	v1alpha1.PodSettings
 }
 
-// Digest returns a hash of the inputs of a replica's pod. It excludes labels, annotations, the pull policy, pull secrets,
-// the metadata of the ServiceAccount, and the operator's image.
+// Digest returns a hash of the inputs of a replica's pod. It excludes labels, annotations, the pull policy, pull
+// secrets, the metadata of the ServiceAccount, and the operator's image.
 func (s Server) Digest(replica, configDigest string) string {
 	in := inputs{
-		Image: s.Spec.Image, Edition: s.Spec.Edition, Port: s.Port(), MSSQLConf: s.Spec.MSSQLConf,
-		Resources: s.Spec.Resources, Timezone: s.Spec.Timezone, Env: s.Spec.AdditionalEnvVars,
-		NodeSelector: s.Spec.NodeSelector, Tolerations: s.Spec.Tolerations, Affinity: s.Spec.Affinity,
-		Spread: s.Spec.TopologySpreadConstraints, PriorityClass: s.Spec.PriorityClassName,
-		GracePeriod: s.GracePeriodSeconds(), Config: configDigest, DataClaimVolume: DataClaimName(replica),
+		Image:           s.Spec.Image,
+		Edition:         s.Spec.Edition,
+		Port:            s.Port(),
+		MSSQLConf:       s.Spec.MSSQLConf,
+		Resources:       s.Spec.Resources,
+		Timezone:        s.Spec.Timezone,
+		Env:             s.Spec.AdditionalEnvVars,
+		NodeSelector:    s.Spec.NodeSelector,
+		Tolerations:     s.Spec.Tolerations,
+		Affinity:        s.Spec.Affinity,
+		Spread:          s.Spec.TopologySpreadConstraints,
+		PriorityClass:   s.Spec.PriorityClassName,
+		GracePeriod:     s.GracePeriodSeconds(),
+		Config:          configDigest,
+		DataClaimVolume: DataClaimName(replica),
 	}
 	in.ProductKey = s.Spec.ProductKeySecretRef
 	in.PodSettings = s.Spec.PodSettings

@@ -9,12 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// identity returns the variables that tell the instance manager which pod it runs in. Leases, fencing and the proof that a
-// server has stopped depend on them.
+// identity returns the variables that tell the instance manager which pod it runs in. Leases, fencing and the proof
+// that a server has stopped depend on them.
 func identity() []corev1.EnvVar {
 	field := func(name, path string) corev1.EnvVar {
-		return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{
-			FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: path}}}
+		return corev1.EnvVar{
+			Name: name,
+			ValueFrom: &corev1.EnvVarSource{
+				FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: path},
+			},
+		}
 	}
 	return []corev1.EnvVar{
 		field("POD_NAME", "metadata.name"),

@@ -6,19 +6,21 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// BasePodSpec returns what every pod of the resource has in common: the nodes on which it can run, its pull secrets and its
-// security context. It has no containers, no ServiceAccount token, and none of the rules that keep replicas apart. For
-// platformUser, see PodOptions.
+// BasePodSpec returns what every pod of the resource has in common: the nodes on which it can run, its pull secrets and
+// its security context. It has no containers, no ServiceAccount token, and none of the rules that keep replicas apart.
+// For platformUser, see PodOptions.
 func (s Server) BasePodSpec(platformUser bool) corev1.PodSpec {
 	spec := corev1.PodSpec{
 		AutomountServiceAccountToken: ptr.To(false),
 		EnableServiceLinks:           ptr.To(false),
 		SecurityContext:              s.podSecurityContext(platformUser),
 		ImagePullSecrets:             s.Spec.ImagePullSecrets,
-		NodeSelector:                 mergeMaps(map[string]string{corev1.LabelArchStable: "amd64"}, s.Spec.NodeSelector),
-		Tolerations:                  s.Spec.Tolerations,
-		PriorityClassName:            s.Spec.PriorityClassName,
-		SchedulerName:                s.Spec.SchedulerName,
+		NodeSelector: mergeMaps(map[string]string{
+			corev1.LabelArchStable: "amd64",
+		}, s.Spec.NodeSelector),
+		Tolerations:       s.Spec.Tolerations,
+		PriorityClassName: s.Spec.PriorityClassName,
+		SchedulerName:     s.Spec.SchedulerName,
 	}
 	if a := s.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		spec.Affinity = &corev1.Affinity{NodeAffinity: a.NodeAffinity}
@@ -35,9 +37,13 @@ func (s Server) affinity() *corev1.Affinity {
 		return s.Spec.Affinity
 	}
 	apart := func(weight int32, topology string) corev1.WeightedPodAffinityTerm {
-		return corev1.WeightedPodAffinityTerm{Weight: weight, PodAffinityTerm: corev1.PodAffinityTerm{
-			LabelSelector: &metav1.LabelSelector{MatchLabels: s.Selector()}, TopologyKey: topology,
-		}}
+		return corev1.WeightedPodAffinityTerm{
+			Weight: weight,
+			PodAffinityTerm: corev1.PodAffinityTerm{
+				LabelSelector: &metav1.LabelSelector{MatchLabels: s.Selector()},
+				TopologyKey:   topology,
+			},
+		}
 	}
 	return &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{

@@ -47,7 +47,8 @@ func TestPodSettings_EachChangesDigestAndPod(t *testing.T) {
 
 func TestPodSettings_GiveTheGoldenPod(t *testing.T) {
 	t.Parallel()
-	s := set(t, instance(t), "serviceAccount", `{annotations: {eks.amazonaws.com/role-arn: a, "not valid": b}, labels: {app: not-mine, team: a, bad: "a b"}}`)
+	s := set(t, instance(t), "serviceAccount",
+		`{annotations: {eks.amazonaws.com/role-arn: a, "not valid": b}, labels: {app: not-mine, team: a, bad: "a b"}}`)
 	for field, value := range podSettings {
 		set(t, s, field, value)
 	}

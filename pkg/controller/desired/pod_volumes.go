@@ -41,8 +41,14 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	// Besides their owner, only the pod's fsGroup can read the files.
 	const mode int32 = 0o440
 	secret := func(volume, name string, items ...corev1.KeyToPath) corev1.Volume {
-		return corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
-			SecretName: name, Items: items, DefaultMode: ptr.To(mode)}}}
+		return corev1.Volume{
+			Name: volume,
+			VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+				SecretName:  name,
+				Items:       items,
+				DefaultMode: ptr.To(mode),
+			}},
+		}
 	}
 	empty := func(volume string) corev1.Volume {
 		return corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
@@ -51,20 +57,34 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	if o.WithoutSASecret {
 		sa.Secret.Optional = ptr.To(true)
 	}
-	// Every pod mounts it, so that backups can be turned on without a restart. The one key keeps a user's Secret of that name out.
-	store := secret(volumeBackup, v1alpha1.BackupSecretName(s.Name), corev1.KeyToPath{Key: backup.CredentialsFile, Path: backup.CredentialsFile})
+	// Every pod mounts it, so that backups can be turned on without a restart. The one key keeps a user's
+	// Secret of that name out.
+	store := secret(volumeBackup, v1alpha1.BackupSecretName(s.Name), corev1.KeyToPath{
+		Key:  backup.CredentialsFile,
+		Path: backup.CredentialsFile,
+	})
 	store.Secret.Optional = ptr.To(true)
 	return []corev1.Volume{
-		{Name: v1alpha1.VolumeData, VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: DataClaimName(replica)}}},
+		{
+			Name: v1alpha1.VolumeData,
+			VolumeSource: corev1.VolumeSource{
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: DataClaimName(replica)},
+			},
+		},
 		empty(v1alpha1.VolumeController),
-		{Name: volumeConfig, VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
-			LocalObjectReference: corev1.LocalObjectReference{Name: v1alpha1.ConfigMapName(s.Name)},
-			Items:                []corev1.KeyToPath{{Key: o.ConfigKey, Path: "instance.json"}},
-			DefaultMode:          ptr.To(mode),
-		}}},
+		{
+			Name: volumeConfig,
+			VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
+				LocalObjectReference: corev1.LocalObjectReference{Name: v1alpha1.ConfigMapName(s.Name)},
+				Items:                []corev1.KeyToPath{{Key: o.ConfigKey, Path: "instance.json"}},
+				DefaultMode:          ptr.To(mode),
+			}},
+		},
 		sa,
-		secret(volumeOperator, v1alpha1.OperatorSecretName(s.Name), corev1.KeyToPath{Key: KeyPassword, Path: KeyPassword}),
+		secret(volumeOperator, v1alpha1.OperatorSecretName(s.Name), corev1.KeyToPath{
+			Key:  KeyPassword,
+			Path: KeyPassword,
+		}),
 		secret(volumeTLS, v1alpha1.ReplicaTLSSecretName(replica)),
 		store,
 		tokenVolume(mode),
@@ -72,19 +92,29 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	}
 }
 
-// tokenVolume returns the service account volume that Kubernetes would otherwise add itself, readable by the pod's fsGroup. It
-// is explicit so that everything that the pod can access is visible here.
+// tokenVolume returns the service account volume that Kubernetes would otherwise add itself, readable by the pod's
+// fsGroup. It is explicit so that everything that the pod can access is visible here.
 func tokenVolume(mode int32) corev1.Volume {
-	return corev1.Volume{Name: volumeToken, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
-		DefaultMode: ptr.To(mode),
-		Sources: []corev1.VolumeProjection{
-			{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{Path: "token", ExpirationSeconds: ptr.To(int64(3607))}},
-			{ConfigMap: &corev1.ConfigMapProjection{
-				LocalObjectReference: corev1.LocalObjectReference{Name: "kube-root-ca.crt"},
-				Items:                []corev1.KeyToPath{{Key: "ca.crt", Path: "ca.crt"}},
-			}},
-			{DownwardAPI: &corev1.DownwardAPIProjection{Items: []corev1.DownwardAPIVolumeFile{{
-				Path: "namespace", FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.namespace"}}}}},
-		},
-	}}}
+	return corev1.Volume{
+		Name: volumeToken,
+		VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
+			DefaultMode: ptr.To(mode),
+			Sources: []corev1.VolumeProjection{
+				{
+					ServiceAccountToken: &corev1.ServiceAccountTokenProjection{
+						Path:              "token",
+						ExpirationSeconds: ptr.To(int64(3607)),
+					},
+				},
+				{ConfigMap: &corev1.ConfigMapProjection{
+					LocalObjectReference: corev1.LocalObjectReference{Name: "kube-root-ca.crt"},
+					Items:                []corev1.KeyToPath{{Key: "ca.crt", Path: "ca.crt"}},
+				}},
+				{DownwardAPI: &corev1.DownwardAPIProjection{Items: []corev1.DownwardAPIVolumeFile{{
+					Path:     "namespace",
+					FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.namespace"},
+				}}}},
+			},
+		}},
+	}
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ProbePod returns the pod that pulls an image and reports the version of its SQL Server. It is admitted, placed and allowed
-// to pull like a replica, but has no data volume, no Secret and no token. Its digest changes with everything that it depends on.
+// ProbePod returns the pod that pulls an image and reports the version of its SQL Server. It is admitted,
+// placed and allowed to pull like a replica, but has no data volume, no Secret and no token. Its digest
+// changes with everything that it depends on.
 func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 	spec := s.BasePodSpec(o.PlatformUser)
 	spec.PriorityClassName = "" // it must not evict other pods
@@ -23,13 +24,28 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 	spec.InitContainers = []corev1.Container{s.initContainer(o)}
 	spec.InitContainers[0].Resources = probeResources()
 	spec.Containers = []corev1.Container{{
-		Name: v1alpha1.ContainerName, Image: image, ImagePullPolicy: s.Spec.ImagePullPolicy,
-		Command: []string{program}, Args: []string{"instance", "probe"},
-		Resources: probeResources(), SecurityContext: s.ServerSecurityContext(),
-		VolumeMounts: []corev1.VolumeMount{{Name: v1alpha1.VolumeController, MountPath: DirController, ReadOnly: true}},
+		Name:            v1alpha1.ContainerName,
+		Image:           image,
+		ImagePullPolicy: s.Spec.ImagePullPolicy,
+		Command:         []string{program},
+		Args:            []string{"instance", "probe"},
+		Resources:       probeResources(),
+		SecurityContext: s.ServerSecurityContext(),
+		VolumeMounts: []corev1.VolumeMount{{
+			Name:      v1alpha1.VolumeController,
+			MountPath: DirController,
+			ReadOnly:  true,
+		}},
 	}}
-	spec.Volumes = []corev1.Volume{{Name: v1alpha1.VolumeController, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
-	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: s.meta(v1alpha1.ProbePodName(s.Name)), Spec: spec}
+	spec.Volumes = []corev1.Volume{{
+		Name:         v1alpha1.VolumeController,
+		VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}},
+	}}
+	pod := &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: s.meta(v1alpha1.ProbePodName(s.Name)),
+		Spec:       spec,
+	}
 	pod.Labels, pod.Annotations = s.probeLabels(), s.podAnnotations()
 	pod.Annotations[v1alpha1.AnnotationDigest] = DigestOf(pod.Spec)
 	return pod
@@ -48,7 +64,10 @@ func (s Server) probeLabels() map[string]string {
 
 // probeResources has limits too, because a ResourceQuota can demand them.
 func probeResources() corev1.ResourceRequirements {
-	size := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("200m"), corev1.ResourceMemory: resource.MustParse("512Mi")}
+	size := corev1.ResourceList{
+		corev1.ResourceCPU:    resource.MustParse("200m"),
+		corev1.ResourceMemory: resource.MustParse("512Mi"),
+	}
 	return corev1.ResourceRequirements{Requests: size, Limits: size}
 }
 

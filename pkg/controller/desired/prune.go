@@ -2,9 +2,9 @@ package desired
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// KeepFromPruning annotates an object without an owner so that GitOps tools do not delete it. Argo CD claims objects by the
-// label app.kubernetes.io/instance, and prunes those that have no manifest in Git. A value that a user has set for one of the
-// annotations is kept.
+// KeepFromPruning annotates an object without an owner so that GitOps tools do not delete it. Argo CD claims objects by
+// the label app.kubernetes.io/instance, and prunes those that have no manifest in Git. A value that a user has set for
+// one of the annotations is kept.
 func KeepFromPruning(o *metav1.ObjectMeta) {
 	for key, value := range map[string]string{
 		"argocd.argoproj.io/sync-options":    "Prune=false,Delete=false",
@@ -17,7 +17,8 @@ func KeepFromPruning(o *metav1.ObjectMeta) {
 	}
 }
 
-// outlive lets a new object with data outlive its resource. That of a restore test is deleted with its temporary instance.
+// outlive lets a new object with data outlive its resource. That of a restore test is deleted with its
+// temporary instance.
 func (s Server) outlive(o *metav1.ObjectMeta) {
 	o.OwnerReferences = nil
 	if s.Instance.IsRestoreTest() {

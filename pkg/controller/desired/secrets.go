@@ -23,8 +23,8 @@ func (s Server) OperatorSecret(password string) *corev1.Secret {
 	return s.secret(v1alpha1.OperatorSecretName(s.Name), s.Labels(), map[string][]byte{KeyPassword: []byte(password)})
 }
 
-// SASecret holds the generated password of sa, for a spec that names no Secret. It has no owner reference, because the volumes
-// outlive the resource and are of little use without the password.
+// SASecret holds the generated password of sa, for a spec that names no Secret. It has no owner reference, because the
+// volumes outlive the resource and are of little use without the password.
 func (s Server) SASecret(password string) *corev1.Secret {
 	secret := s.secret(v1alpha1.DefaultSAPasswordSecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.SAPasswordKey: []byte(password)})
@@ -34,10 +34,13 @@ func (s Server) SASecret(password string) *corev1.Secret {
 
 // BackupSecret passes the credentials of the backup store to the instance managers.
 func (s Server) BackupSecret(credentials []byte) *corev1.Secret {
-	return s.secret(v1alpha1.BackupSecretName(s.Name), s.Labels(), map[string][]byte{backup.CredentialsFile: credentials})
+	return s.secret(v1alpha1.BackupSecretName(s.Name), s.Labels(), map[string][]byte{
+		backup.CredentialsFile: credentials,
+	})
 }
 
-// RecoverySecret holds the recovery key. It has no owner reference, because the backups outlive the resource. No pod mounts it.
+// RecoverySecret holds the recovery key. It has no owner reference, because the backups outlive the
+// resource. No pod mounts it.
 func (s Server) RecoverySecret(private, public string) *corev1.Secret {
 	secret := s.secret(v1alpha1.RecoverySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(private), v1alpha1.RecoveryKeyPublic: []byte(public)})
@@ -60,22 +63,32 @@ type ReplicaTLS struct {
 
 // ReadReplicaTLS returns the contents of a replica's Secret.
 func ReadReplicaTLS(data map[string][]byte) ReplicaTLS {
-	return ReplicaTLS{ServerCert: data[KeyTLSCert], ServerKey: data[KeyTLSKey], ManagerCert: data[KeyManager], ManagerKey: data[KeyManagerKey], CA: data[KeyCA]}
+	return ReplicaTLS{
+		ServerCert:  data[KeyTLSCert],
+		ServerKey:   data[KeyTLSKey],
+		ManagerCert: data[KeyManager],
+		ManagerKey:  data[KeyManagerKey],
+		CA:          data[KeyCA],
+	}
 }
 
 // ReplicaTLSSecret returns the Secret with a replica's certificates and keys.
 func (s Server) ReplicaTLSSecret(replica string, t ReplicaTLS) *corev1.Secret {
 	return s.secret(v1alpha1.ReplicaTLSSecretName(replica), s.ReplicaLabels(replica), map[string][]byte{
-		KeyTLSCert: t.ServerCert, KeyTLSKey: t.ServerKey,
-		KeyManager: t.ManagerCert, KeyManagerKey: t.ManagerKey,
-		KeyCA: t.CA,
+		KeyTLSCert:    t.ServerCert,
+		KeyTLSKey:     t.ServerKey,
+		KeyManager:    t.ManagerCert,
+		KeyManagerKey: t.ManagerKey,
+		KeyCA:         t.CA,
 	})
 }
 
 func (s Server) secret(name string, labels map[string]string, data map[string][]byte) *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: s.meta(name), Type: corev1.SecretTypeOpaque, Data: data,
+		ObjectMeta: s.meta(name),
+		Type:       corev1.SecretTypeOpaque,
+		Data:       data,
 	}
 	secret.Labels = labels
 	return secret

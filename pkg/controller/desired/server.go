@@ -36,7 +36,15 @@ func For(o server.Object) Server {
 	if v.Instance != nil {
 		kind = KindInstance
 	}
-	return Server{View: v, Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName(), UID: o.GetUID(), Spec: v.ServerSpec(), Replicas: v.ReplicaNames()}
+	return Server{
+		View:      v,
+		Kind:      kind,
+		Namespace: o.GetNamespace(),
+		Name:      o.GetName(),
+		UID:       o.GetUID(),
+		Spec:      v.ServerSpec(),
+		Replicas:  v.ReplicaNames(),
+	}
 }
 
 // Kinds of the custom resources.
@@ -53,7 +61,8 @@ func (s Server) External() bool {
 // HasOwnCertificate reports whether the user provides the certificate of SQL Server.
 func (s Server) HasOwnCertificate() bool { return s.Spec.TLS != nil && s.Spec.TLS.SecretName != "" }
 
-// SQLCommand returns the command with which a person runs a statement on a replica. The statement must need no quoting for a shell.
+// SQLCommand returns the command with which a person runs a statement on a replica. The statement must
+// need no quoting for a shell.
 func (s Server) SQLCommand(replica, statement string) string {
 	if s.Group == nil {
 		replica = ""
@@ -114,15 +123,21 @@ func (s Server) Selector() map[string]string {
 // Owner returns the owner reference with which an object is deleted together with the resource.
 func (s Server) Owner() metav1.OwnerReference {
 	return metav1.OwnerReference{
-		APIVersion: v1alpha1.GroupVersion.String(), Kind: s.Kind, Name: s.Name, UID: s.UID,
-		Controller: ptr.To(true), BlockOwnerDeletion: ptr.To(true),
+		APIVersion:         v1alpha1.GroupVersion.String(),
+		Kind:               s.Kind,
+		Name:               s.Name,
+		UID:                s.UID,
+		Controller:         ptr.To(true),
+		BlockOwnerDeletion: ptr.To(true),
 	}
 }
 
 // meta returns the metadata of an object that the resource owns.
 func (s Server) meta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
-		Name: name, Namespace: s.Namespace, Labels: s.Labels(),
+		Name:            name,
+		Namespace:       s.Namespace,
+		Labels:          s.Labels(),
 		OwnerReferences: []metav1.OwnerReference{s.Owner()},
 	}
 }

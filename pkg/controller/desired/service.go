@@ -50,7 +50,9 @@ func (s Server) additionalService(a v1alpha1.AdditionalServiceSpec) *corev1.Serv
 
 // IsAdditional tells whether spec.additionalServices names the Service.
 func (s Server) IsAdditional(name string) bool {
-	return slices.ContainsFunc(s.additionalServices(), func(a v1alpha1.AdditionalServiceSpec) bool { return a.Name == name })
+	return slices.ContainsFunc(s.additionalServices(), func(a v1alpha1.AdditionalServiceSpec) bool {
+		return a.Name == name
+	})
 }
 
 // Listener is the read-write Service.
@@ -68,9 +70,9 @@ func (s Server) ClientService() *corev1.Service {
 	return s.onlyServer(s.Instance.ServiceName(), s.Instance.Spec.Service)
 }
 
-// toPrimary returns a Service that selects by the label role=primary and ignores readiness. Pods on a node that cannot reach
-// the API server become unready after a while, and a primary that still accepts writes there must not lose its clients
-// (docs/adr/0021-the-label-alone.md).
+// toPrimary returns a Service that selects by the label role=primary and ignores readiness. Pods on a node that cannot
+// reach the API server become unready after a while, and a primary that still accepts writes there must not lose its
+// clients (docs/adr/0021-the-label-alone.md).
 func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RolePrimary
@@ -79,13 +81,15 @@ func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// toReaders returns a Service that routes to the pods chosen for readers, with session affinity unless the spec says otherwise.
+// toReaders returns a Service that routes to the pods chosen for readers, with session affinity unless
+// the spec says otherwise.
 // A load balancer has none by default, because AWS and Oracle Cloud give no address to a Service that has one.
 func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
 	svc := s.clientService(name, spec, selector)
-	if spec.SessionAffinity == corev1.ServiceAffinityNone || (spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer) {
+	if spec.SessionAffinity == corev1.ServiceAffinityNone ||
+		(spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer) {
 		return svc
 	}
 	svc.Spec.SessionAffinity = corev1.ServiceAffinityClientIP
@@ -95,16 +99,16 @@ func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// onlyServer returns a Service that routes to a standalone instance. It ignores readiness, because there is no other server to
-// route to.
+// onlyServer returns a Service that routes to a standalone instance. It ignores readiness, because there
+// is no other server to route to.
 func (s Server) onlyServer(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	svc := s.clientService(name, spec, s.Selector())
 	svc.Spec.PublishNotReadyAddresses = true
 	return svc
 }
 
-// LeadsTo returns the role of the pods that a Service of this resource routes to. Services with the same role can replace each
-// other.
+// LeadsTo returns the role of the pods that a Service of this resource routes to. Services with the same
+// role can replace each other.
 func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	selector := svc.Spec.Selector
 	switch {
@@ -116,8 +120,8 @@ func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	return v1alpha1.ServiceRoleAny
 }
 
-// ReleasedReaders returns the selector of the read-only Service in release 0.1.0. An existing Service keeps it until the pods
-// have had the label serves-reads for a while.
+// ReleasedReaders returns the selector of the read-only Service in release 0.1.0. An existing Service keeps it until
+// the pods have had the label serves-reads for a while.
 func (s Server) ReleasedReaders() map[string]string {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RoleSecondary
@@ -125,8 +129,8 @@ func (s Server) ReleasedReaders() map[string]string {
 	return selector
 }
 
-// clientService returns a Service for clients. It does not set fields that the spec omits or that the Service's type does not
-// support, because Kubernetes, load balancers or people may have set them.
+// clientService returns a Service for clients. It does not set fields that the spec omits or that the Service's type
+// does not support, because Kubernetes, load balancers or people may have set them.
 func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector map[string]string) *corev1.Service {
 	svc := s.service(name)
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
@@ -163,7 +167,8 @@ func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector m
 
 // hasHealthCheck reports whether a load balancer must find the nodes that have a pod of the Service.
 func hasHealthCheck(spec v1alpha1.ServiceSpec) bool {
-	return spec.ServiceType == corev1.ServiceTypeLoadBalancer && spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
+	return spec.ServiceType == corev1.ServiceTypeLoadBalancer &&
+		spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
 }
 
 func serviceType(spec v1alpha1.ServiceSpec) corev1.ServiceType {
@@ -182,8 +187,16 @@ func UnusedServiceFields(spec v1alpha1.ServiceSpec) []string {
 		set, used bool
 	}{
 		{name: "nodePort", set: spec.NodePort != 0, used: kind != corev1.ServiceTypeClusterIP},
-		{name: "externalTrafficPolicy", set: spec.ExternalTrafficPolicy != "", used: kind != corev1.ServiceTypeClusterIP},
-		{name: "loadBalancerSourceRanges", set: len(spec.LoadBalancerSourceRanges) > 0, used: kind == corev1.ServiceTypeLoadBalancer},
+		{
+			name: "externalTrafficPolicy",
+			set:  spec.ExternalTrafficPolicy != "",
+			used: kind != corev1.ServiceTypeClusterIP,
+		},
+		{
+			name: "loadBalancerSourceRanges",
+			set:  len(spec.LoadBalancerSourceRanges) > 0,
+			used: kind == corev1.ServiceTypeLoadBalancer,
+		},
 		{name: "loadBalancerClass", set: spec.LoadBalancerClass != "", used: kind == corev1.ServiceTypeLoadBalancer},
 		{name: "healthCheckNodePort", set: spec.HealthCheckNodePort != 0, used: hasHealthCheck(spec)},
 	} {

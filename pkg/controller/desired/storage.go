@@ -15,8 +15,8 @@ func (s Server) DataClaim(replica string) *corev1.PersistentVolumeClaim {
 	return s.Claim(replica, s.Spec.Storage.AllVolumes()[0])
 }
 
-// Claim returns the PVC of one of a replica's volumes. It has no owner reference: the volume outlives its pod and its resource, and
-// only a person deletes it. The exception is the temporary instance of a restore test.
+// Claim returns the PVC of one of a replica's volumes. It has no owner reference: the volume outlives its pod and its
+// resource, and only a person deletes it. The exception is the temporary instance of a restore test.
 func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolumeClaim {
 	modes := s.Spec.Storage.AccessModes
 	if len(modes) == 0 {
@@ -25,10 +25,13 @@ func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolum
 	claim := &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name: v.Kind.ClaimName(replica), Namespace: s.Namespace, Labels: s.ReplicaLabels(replica),
+			Name:      v.Kind.ClaimName(replica),
+			Namespace: s.Namespace,
+			Labels:    s.ReplicaLabels(replica),
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: modes, StorageClassName: v.StorageClassName,
+			AccessModes:      modes,
+			StorageClassName: v.StorageClassName,
 			Resources: corev1.VolumeResourceRequirements{
 				Requests: corev1.ResourceList{corev1.ResourceStorage: v.Size},
 			},

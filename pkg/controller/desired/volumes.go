@@ -25,7 +25,8 @@ func (s Server) HasVolume(replica string, kind v1alpha1.VolumeKind) bool {
 // Mounted returns the kinds of volumes, besides the data volume, that a new pod of a replica mounts.
 func (s Server) Mounted(replica string) []v1alpha1.VolumeKind {
 	return slices.DeleteFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-		return kind == v1alpha1.VolumeData || (!s.HasVolume(replica, kind) && !slices.Contains(s.Leaving[replica], kind))
+		return kind == v1alpha1.VolumeData ||
+			(!s.HasVolume(replica, kind) && !slices.Contains(s.Leaving[replica], kind))
 	})
 }
 
@@ -45,22 +46,27 @@ func JoinKinds(kinds []v1alpha1.VolumeKind) string {
 	return strings.Join(names, ",")
 }
 
-// mountVolumes adds the volumes besides the data volume to a pod. The instance manager learns of them through an argument, and not
-// through its configuration file, because that file changes while the pod keeps its mounts.
+// mountVolumes adds the volumes besides the data volume to a pod. The instance manager learns of them through an
+// argument, and not through its configuration file, because that file changes while the pod keeps its mounts.
 func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
 	server, kinds := &spec.Containers[0], s.Mounted(replica)
 	mount := func(kind v1alpha1.VolumeKind, source corev1.VolumeSource) {
 		spec.Volumes = append(spec.Volumes, corev1.Volume{Name: string(kind), VolumeSource: source})
-		server.VolumeMounts = append(server.VolumeMounts, corev1.VolumeMount{Name: string(kind), MountPath: kind.MountPath()})
+		server.VolumeMounts = append(server.VolumeMounts, corev1.VolumeMount{
+			Name:      string(kind),
+			MountPath: kind.MountPath(),
+		})
 	}
 	for _, kind := range kinds {
-		mount(kind, corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: kind.ClaimName(replica)}})
+		mount(kind, corev1.VolumeSource{
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: kind.ClaimName(replica)},
+		})
 	}
 	if len(kinds) > 0 {
 		server.Args = append(server.Args, "--volumes", JoinKinds(kinds))
 	}
-	// SQL Server does not start without the folder of tempdb. If the volume is gone before the files were moved back, the server
-	// starts with them here, and the instance manager moves them.
+	// SQL Server does not start without the folder of tempdb. If the volume is gone before the files were moved back,
+	// the server starts with them here, and the instance manager moves them.
 	if !slices.Contains(kinds, v1alpha1.VolumeTempDB) {
 		mount(v1alpha1.VolumeTempDB, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	}

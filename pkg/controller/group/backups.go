@@ -10,5 +10,10 @@ func backupView(f status.GroupFacts) backups.View {
 	if f.Report == nil || !f.Initialized() {
 		return backups.View{}
 	}
-	return backups.View{Primary: f.Holder(), Epoch: f.Report.Authority.Epoch, Moving: f.Operation() != nil, Replicas: f.Report.Snapshot.Replicas}
+	return backups.View{
+		Primary:  f.Holder(),
+		Epoch:    f.Report.Authority.Epoch,
+		Moving:   f.Operation() != nil,
+		Replicas: f.Report.Snapshot.Replicas,
+	}
 }

@@ -45,12 +45,21 @@ func (b *budgets) forget(group types.UID) {
 }
 
 // keepBudget applies the PodDisruptionBudget that package placement chooses.
-func (r *Reconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+func (r *Reconciler) keepBudget(
+	ctx context.Context,
+	sc *scope.Scope,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+) error {
 	budget := sc.Server.PodDisruptionBudget()
 	if budget == nil || sc.Paused {
 		return nil
 	}
-	chosen := r.budgets.choose(group.UID, budgetFacts(status.GroupFacts{Group: group, Scope: sc, Report: report}), r.Clock.Now())
+	chosen := r.budgets.choose(group.UID, budgetFacts(status.GroupFacts{
+		Group:  group,
+		Scope:  sc,
+		Report: report,
+	}), r.Clock.Now())
 	sc.EvictionsBlocked = chosen.Blocked
 	if chosen.Keep {
 		return nil
@@ -97,7 +106,8 @@ func complete(sc *scope.Scope, r ag.Replica) bool {
 	return r.Mode == ag.ModeSynchronous && !r.Fenced && !catchesUp(r) && workload.Ready(sc.Pods[r.Name])
 }
 
-// rebuild is empty while a secondary can take over. It ignores cordons, because a drain evicts before the budget could follow one.
+// rebuild is empty while a secondary can take over. It ignores cordons, because a drain evicts before the
+// budget could follow one.
 func rebuild(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
 	for _, r := range replicas {
 		switch {
@@ -133,5 +143,6 @@ func catchesUp(r ag.Replica) bool {
 	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
 		return false
 	}
-	return !r.Remote.Connected || slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !status.DatabaseCaughtUp(&r, d) })
+	return !r.Remote.Connected ||
+		slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !status.DatabaseCaughtUp(&r, d) })
 }

@@ -29,15 +29,24 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 	}{
 		"seeding":                 {each: seeds, held: true},
 		"an asynchronous replica": {each: func(r *ag.Replica) { seeds(r); r.Mode = ag.ModeAsynchronous }, held: true},
-		"creating files": {each: func(r *ag.Replica) {
-			r.Remote.Seeding = true
-			r.Remote.SeedingSize = 2 << 40
-		}, held: true},
-		"restoring from the store": {each: func(r *ag.Replica) { r.Manager.Rebuilds = []ag.Rebuild{{Database: "orders"}} }, held: true},
-		"catching up":              {each: func(r *ag.Replica) { r.Remote.Databases[0].HardenedLSN += "1" }, held: true},
-		"reverting":                {each: reverts(&ag.Backlog{Work: []ag.Work{{Advancing: true}}}), held: true},
-		"reverting, not measured":  {each: reverts(nil), held: true},
-		"a stalled revert":         {each: reverts(&ag.Backlog{})},
+		"creating files": {
+			each: func(r *ag.Replica) {
+				r.Remote.Seeding = true
+				r.Remote.SeedingSize = 2 << 40
+			},
+			held: true,
+		},
+		"restoring from the store": {
+			each: func(r *ag.Replica) { r.Manager.Rebuilds = []ag.Rebuild{{Database: "orders"}} },
+			held: true,
+		},
+		"catching up": {
+			each: func(r *ag.Replica) { r.Remote.Databases[0].HardenedLSN += "1" },
+			held: true,
+		},
+		"reverting":               {each: reverts(&ag.Backlog{Work: []ag.Work{{Advancing: true}}}), held: true},
+		"reverting, not measured": {each: reverts(nil), held: true},
+		"a stalled revert":        {each: reverts(&ag.Backlog{})},
 		"a stalled seeding": {each: func(r *ag.Replica) {
 			r.Remote.Seeding = true
 			r.Remote.SeededBytes = 1
@@ -47,14 +56,21 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 	} {
 		g, sc, report := statustest.HealthyGroup()
 		r := &report.Snapshot.Replicas[1]
-		r.Remote.Databases = []ag.Database{{Name: "a", Sync: ag.SyncNotSynchronizing}, {Name: "b", Sync: ag.SyncSynchronized}}
+		r.Remote.Databases = []ag.Database{
+			{Name: "a", Sync: ag.SyncNotSynchronizing},
+			{Name: "b", Sync: ag.SyncSynchronized},
+		}
 		if !tt.spare {
 			report.Snapshot.Replicas[2].Mode = ag.ModeConfigurationOnly
 		}
 		var timers placement.Timers
 		for after := time.Duration(0); after < time.Hour; after += time.Minute {
 			tt.each(r)
-			b := timers.Budget(budgetFacts(status.GroupFacts{Group: g, Scope: sc, Report: report}), statustest.Now.Add(after))
+			b := timers.Budget(budgetFacts(status.GroupFacts{
+				Group:  g,
+				Scope:  sc,
+				Report: report,
+			}), statustest.Now.Add(after))
 			if (b.MinAvailable == 3) != (tt.held || after < placement.HoldLimit) {
 				t.Errorf("%s, after %s: %+v", name, after, b)
 				break

@@ -38,7 +38,9 @@ func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, family := range families {
-		if name := strings.TrimPrefix(family.GetName(), "kubectl_mssql_controller_"); !strings.Contains(text, "`"+name+"`") {
+		if name := strings.TrimPrefix(
+			family.GetName(), "kubectl_mssql_controller_",
+		); !strings.Contains(text, "`"+name+"`") {
 			t.Errorf("metric %s is missing", name)
 		}
 	}

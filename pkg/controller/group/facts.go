@@ -16,9 +16,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// facts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an earlier pass,
-// the status describes the generation that it used, together with the current pods.
-func (r *Reconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) status.GroupFacts {
+// facts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an
+// earlier pass, the status describes the generation that it used, together with the current pods.
+func (r *Reconciler) facts(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	stepErr error,
+	last *kept,
+	fresh bool,
+) status.GroupFacts {
 	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
 	if last == nil {
 		f.Group = group.DeepCopy()
@@ -44,11 +51,15 @@ func (r *Reconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailab
 }
 
 // cachedPods returns the group's pods by replica name. It reads only the cache.
-func (r *Reconciler) cachedPods(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) map[string]*corev1.Pod {
+func (r *Reconciler) cachedPods(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+) map[string]*corev1.Pod {
 	pods := map[string]*corev1.Pod{}
 	for _, name := range group.ReplicaNames() {
 		pod := &corev1.Pod{}
-		if r.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, pod) == nil && metav1.IsControlledBy(pod, group) {
+		if r.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, pod) == nil &&
+			metav1.IsControlledBy(pod, group) {
 			pods[name] = pod
 		}
 	}

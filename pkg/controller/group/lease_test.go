@@ -11,7 +11,11 @@ import (
 
 func TestAReportOfLagStartsNoPass(t *testing.T) {
 	t.Parallel()
-	for annotation, want := range map[string]bool{state.AnnotationLag: false, state.AnnotationNotes: true, state.AnnotationAuthority: true} {
+	for annotation, want := range map[string]bool{
+		state.AnnotationLag:       false,
+		state.AnnotationNotes:     true,
+		state.AnnotationAuthority: true,
+	} {
 		before := &coordinationv1.Lease{}
 		after := &coordinationv1.Lease{}
 		after.Annotations = map[string]string{annotation: "{}"}

@@ -37,7 +37,12 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 			got[name] = one.GetGauge().GetValue()
 		}
 	}
-	for name, want := range map[string]float64{"group_phase FailingOver": 1, "group_primary shop-0": 1, "group_ready_replicas": 3, "group_safe_targets": 2} {
+	for name, want := range map[string]float64{
+		"group_phase FailingOver": 1,
+		"group_primary shop-0":    1,
+		"group_ready_replicas":    3,
+		"group_safe_targets":      2,
+	} {
 		if v, ok := got["kubectl_mssql_controller_"+name]; !ok || v != want {
 			t.Errorf("%s: %v, want %v", name, v, want)
 		}

@@ -34,15 +34,21 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		"degraded":   {change: func(o objects) { o.group.Status.Phase = v1alpha1.PhaseDegraded }, want: false},
 		"a new spec": {change: func(o objects) { o.group.Generation++ }, want: true},
 		"a request":  {change: request, want: true},
-		"an answered request": {change: func(o objects) {
-			request(o)
-			o.group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
-		}, want: false},
+		"an answered request": {
+			change: func(o objects) {
+				request(o)
+				o.group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
+			},
+			want: false,
+		},
 		"a role change": {change: func(o objects) { o.record.Operation = &ag.Operation{} }, want: true},
-		"a standby": {change: func(o objects) {
-			o.group.Status.InitializationComplete = false
-			o.record.Holder = ag.Run{}
-		}, want: false},
+		"a standby": {
+			change: func(o objects) {
+				o.group.Status.InitializationComplete = false
+				o.record.Holder = ag.Run{}
+			},
+			want: false,
+		},
 		"no holder":                {change: func(o objects) { o.record.Holder = ag.Run{} }, want: true},
 		"the primary is not ready": {change: func(o objects) { o.primary.Status.Conditions = nil }, want: true},
 		"its pod is gone":          {change: func(o objects) { o.primary.Name = "other" }, want: true},
@@ -54,7 +60,9 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "shop-0", UID: "p0"}}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		c.change(objects{group: g, record: &report.Authority, primary: pod})
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}}
+		lease := &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)},
+		}
 		if err := state.Encode(lease, report.Authority, time.Second); err != nil {
 			t.Fatal(err)
 		}

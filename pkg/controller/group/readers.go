@@ -28,8 +28,14 @@ func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report
 	return errors.Join(errs...)
 }
 
-// leadReaders sets the label serves-reads on the pods that the read-only Service must route to, and removes it from the others.
-func (r *Reconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+// leadReaders sets the label serves-reads on the pods that the read-only Service must route to, and
+// removes it from the others.
+func (r *Reconciler) leadReaders(
+	ctx context.Context,
+	sc *scope.Scope,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+) error {
 	if sc.Paused {
 		return nil
 	}
@@ -46,8 +52,9 @@ func (r *Reconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1
 	return nil
 }
 
-// markPod sets a label of a replica's pod to "true" or removes it, and reports whether the write succeeded. The patch is
-// conditional on the resourceVersion, because the pod's role may have changed; after a conflict, the next pass decides again.
+// markPod sets a label of a replica's pod to "true" or removes it, and reports whether the write
+// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed;
+// after a conflict, the next pass decides again.
 func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
 	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()

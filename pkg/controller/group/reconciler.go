@@ -74,8 +74,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return r.pass(ctx, group)
 }
 
-// pass runs the engine's step first. The step does not depend on the upkeep of the group's objects, so that a broken Service
-// cannot stop a failover and a slow write cannot delay it.
+// pass runs the engine's step first. The step does not depend on the upkeep of the group's objects, so that a broken
+// Service cannot stop a failover and a slow write cannot delay it.
 func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
 	began := r.Clock.Now()
 	report, err := r.availability(ctx, group)
@@ -110,7 +110,11 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 }
 
 // keep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
-func (r *Reconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error) {
+func (r *Reconciler) keep(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	newest func() *agops.Report,
+) (*scope.Scope, error) {
 	sc := scope.New(desired.For(group), group)
 	if report := newest(); report != nil {
 		sc.Measured = report.Snapshot
@@ -142,9 +146,12 @@ func (r *Reconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 	}
 	if report := newest(); report != nil && report.Authority.Operation == nil {
 		err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, report.Snapshot.Replicas))
-		r.Phases.Encryption.Advance(ctx, sc, report.Snapshot.Replicas, report.Authority.Holder.Replica, report.Authority.Epoch)
+		r.Phases.Encryption.Advance(
+			ctx, sc, report.Snapshot.Replicas, report.Authority.Holder.Replica, report.Authority.Epoch,
+		)
 	}
-	return sc, errors.Join(err, r.Phases.EndStep(ctx, sc, status.GroupFacts{Group: group, Scope: sc, Report: newest()}.Back))
+	return sc, errors.Join(err,
+		r.Phases.EndStep(ctx, sc, status.GroupFacts{Group: group, Scope: sc, Report: newest()}.Back))
 }
 
 // forget drops all in-memory state of a deleted group.
@@ -173,12 +180,21 @@ func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	f.Fill(next)
 	r.Metrics.ObserveBackups(desired.KindGroup, client.ObjectKeyFromObject(f.Group), f.Backups.Failing)
 	r.Metrics.Observe(metrics.Pass{
-		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ReadyPods(), SafeTargets: f.SafeTargets(), Report: f.Report, Took: took,
+		Group:       client.ObjectKeyFromObject(f.Group),
+		Status:      next,
+		Ready:       f.Scope.ReadyPods(),
+		SafeTargets: f.SafeTargets(),
+		Report:      f.Report,
+		Took:        took,
 	})
 }
 
-// availability runs one step of the engine and records its events. It returns no report for a new group that has no pods yet.
-func (r *Reconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*agops.Report, error) {
+// availability runs one step of the engine and records its events. It returns no report for a new group
+// that has no pods yet.
+func (r *Reconciler) availability(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+) (*agops.Report, error) {
 	if !group.Status.InitializationComplete && len(r.cachedPods(ctx, group)) == 0 {
 		return nil, nil
 	}
@@ -210,7 +226,11 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (curr
 		f.Group = withStatus(f.Group, fresh.Status)
 		fill(f, next.Group)
 	}, func(next server.View) []events.Event {
-		return slices.Concat(events.OfGroup(fresh.Status, next.Group.Status, f.Scope.Restart), events.OfUpgrade(fresh.Status, next.Group), requests.Events(server.Of(fresh), next))
+		return slices.Concat(
+			events.OfGroup(fresh.Status, next.Group.Status, f.Scope.Restart),
+			events.OfUpgrade(fresh.Status, next.Group),
+			requests.Events(server.Of(fresh), next),
+		)
 	})
 }
 
@@ -223,7 +243,10 @@ func fill(f status.GroupFacts, g *v1alpha1.SQLServerAvailabilityGroup) {
 	server.Of(g).NoteProblems(f.Now)
 }
 
-func withStatus(g *v1alpha1.SQLServerAvailabilityGroup, s v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.SQLServerAvailabilityGroup {
+func withStatus(
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	s v1alpha1.SQLServerAvailabilityGroupStatus,
+) *v1alpha1.SQLServerAvailabilityGroup {
 	c := g.DeepCopy()
 	s.DeepCopyInto(&c.Status)
 	return c
@@ -247,8 +270,8 @@ func leaseRecord() predicate.Predicate {
 	}}
 }
 
-// statusAtRest passes the changes of a resting group's status. Another reconciler may have written what its conditions depend on,
-// or the last pass may have compared its findings with a cache that was behind.
+// statusAtRest passes the changes of a resting group's status. Another reconciler may have written what its conditions
+// depend on, or the last pass may have compared its findings with a cache that was behind.
 func (r *Reconciler) statusAtRest() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return r.Pace.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
@@ -267,7 +290,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if r.Pace != nil {
 		b = b.WatchesRawSource(r.Pace).
 			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, pace.Arrivals()).
-			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(r.statusAtRest()))
+			Watches(
+				&v1alpha1.SQLServerAvailabilityGroup{},
+				&handler.EnqueueRequestForObject{},
+				builder.WithPredicates(r.statusAtRest()),
+			)
 	}
 	return b.Complete(r)
 }

@@ -17,14 +17,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// inPlace returns why the primary's pod is not replaced without a person's request, with the commands to run. It returns "" if
-// the pod can be replaced automatically.
+// inPlace returns why the primary's pod is not replaced without a person's request, with the commands to run. It
+// returns "" if the pod can be replaced automatically.
 func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 	why := g.RestartsInPlace(primary)
 	if why == "" || primary == "" {
 		return ""
 	}
-	text := fmt.Sprintf("no replica takes over from primary %s automatically: %s. To restart it, which stops writes until SQL Server is back: %s",
+	text := fmt.Sprintf("no replica takes over from primary %s automatically: %s. "+
+		"To restart it, which stops writes until SQL Server is back: %s",
 		primary, why, advice.For(g.Namespace, g.Name).RestartReplica(primary))
 	if to := g.SynchronousReplica(primary); to != "" {
 		text += ". To move the primary first: " + advice.For(g.Namespace, g.Name).FailoverTo(to)
@@ -33,7 +34,12 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 }
 
 // rollout replaces at most one outdated pod.
-func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+func (r *Reconciler) rollout(
+	ctx context.Context,
+	sc *scope.Scope,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+) error {
 	manager := func(name string) ag.Manager {
 		if report == nil || report.Snapshot.Find(name) == nil {
 			return ag.Manager{}
@@ -49,7 +55,10 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 	if !f.Initialized() {
 		// Until the group is initialized, an outdated pod that is not ready is replaced without the usual order.
 		for _, name := range outdated {
-			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.FirstStart(sc, pod) {
+			if pod := sc.Pods[name]; pod != nil &&
+				pod.DeletionTimestamp == nil &&
+				!workload.Ready(pod) &&
+				!r.Phases.FirstStart(sc, pod) {
 				if held, err := r.Phases.Holds(ctx, sc, pod, report.Snapshot.Find(name)); held {
 					return err
 				}
@@ -59,10 +68,15 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 		return nil
 	}
 	facts := workload.RolloutFacts{
-		Replicas: sc.Server.Replicas, Outdated: outdated, Busy: busy(f),
+		Replicas:   sc.Server.Replicas,
+		Outdated:   outdated,
+		Busy:       busy(f),
 		Recovering: len(report.Memory.Recoveries) > 0,
-		Holder:     f.Holder(), Successor: report.Decision.Successor, Alone: dataReplicas(report.Snapshot) == 1,
-		InPlace: inPlace(group, f.Holder()), Allowed: slices.Contains(sc.Restarts, f.Holder()),
+		Holder:     f.Holder(),
+		Successor:  report.Decision.Successor,
+		Alone:      dataReplicas(report.Snapshot) == 1,
+		InPlace:    inPlace(group, f.Holder()),
+		Allowed:    slices.Contains(sc.Restarts, f.Holder()),
 	}
 	facts.Unhealthy = withCause(f.Unhealthy(), sc)
 	if sc.Restart != nil {
@@ -73,7 +87,13 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 			facts.Broken = append(facts.Broken, name)
 		}
 	}
-	upgrade := images.Upgrade{Group: group, Image: sc.Image.Image, Images: map[string]string{}, Snapshot: report.Snapshot, Operation: f.Operation() != nil}
+	upgrade := images.Upgrade{
+		Group:     group,
+		Image:     sc.Image.Image,
+		Images:    map[string]string{},
+		Snapshot:  report.Snapshot,
+		Operation: f.Operation() != nil,
+	}
 	for name, pod := range sc.Pods {
 		upgrade.Images[name] = images.Of(pod)
 		if workload.Diagnose(pod) != nil {
@@ -83,9 +103,14 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 	return r.replaceNext(ctx, sc, upgrade.Apply(facts, sc.Outdated), f)
 }
 
-// replaceNext replaces the pod whose turn it is, unless running work keeps it. One that is kept while it is not ready does not hold up
-// others that are not ready, or that a person has named.
-func (r *Reconciler) replaceNext(ctx context.Context, sc *scope.Scope, facts workload.RolloutFacts, f status.GroupFacts) error {
+// replaceNext replaces the pod whose turn it is, unless running work keeps it. One that is kept while it is not ready
+// does not hold up others that are not ready, or that a person has named.
+func (r *Reconciler) replaceNext(
+	ctx context.Context,
+	sc *scope.Scope,
+	facts workload.RolloutFacts,
+	f status.GroupFacts,
+) error {
 	next, waits := workload.NextRollout(facts)
 	sc.Waits = cmp.Or(waits, sc.Waits)
 	for sc.Pods[next] != nil && !slices.Contains(facts.Stranded, next) { // commits may be waiting for a stranded one
@@ -121,8 +146,8 @@ func withCause(unhealthy string, sc *scope.Scope) string {
 	return unhealthy
 }
 
-// busy returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or unchecked, or
-// the engine has just executed an action.
+// busy returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or
+// unchecked, or the engine has just executed an action.
 func busy(f status.GroupFacts) string {
 	if op := f.Operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
@@ -150,19 +175,24 @@ func busy(f status.GroupFacts) string {
 	return cmp.Or(removing(f.Report), uncounted(f))
 }
 
-// uncountedFor is how long an instance manager of release 0.2.0 leaves a secondary out of the commit rule after its stop.
+// uncountedFor is how long an instance manager of release 0.2.0 leaves a secondary out of the commit rule
+// after its stop.
 const uncountedFor = time.Minute
 
-// uncounted returns why the next secondary must not stop yet under such a primary, or "": commits would wait for neither.
+// uncounted returns why the next secondary must not stop yet under such a primary, or "": commits would
+// wait for neither.
 func uncounted(f status.GroupFacts) string {
 	p := f.Report.Snapshot.Find(f.Holder())
 	if p == nil || p.Manager.Level < ag.LevelTasks || p.Manager.Level >= ag.LevelDayTwo {
 		return ""
 	}
 	for _, name := range f.Scope.Server.Replicas {
-		more := slices.ContainsFunc(f.Scope.Outdated, func(other string) bool { return other != p.Name && other != name })
+		more := slices.ContainsFunc(f.Scope.Outdated, func(other string) bool {
+			return other != p.Name && other != name
+		})
 		if more && name != p.Name && f.Report.Now.Sub(f.Scope.Pods[name].CreationTimestamp.Time) < uncountedFor {
-			return "the older instance manager of " + p.Name + " counts " + name + " for commits only a minute after its restart"
+			return "the older instance manager of " + p.Name + " counts " + name +
+				" for commits only a minute after its restart"
 		}
 	}
 	return ""

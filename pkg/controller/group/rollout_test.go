@@ -15,7 +15,13 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	f := threeInStep()
 	f.Scope.Outdated = []string{"shop-0"}
 	f.Report.Outcomes = []ag.Outcome{{}}
-	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{Replicas: f.Scope.Server.Replicas, Outdated: f.Scope.Outdated, Busy: busy(f), Holder: "shop-0", Successor: "shop-1"})
+	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{
+		Replicas:  f.Scope.Server.Replicas,
+		Outdated:  f.Scope.Outdated,
+		Busy:      busy(f),
+		Holder:    "shop-0",
+		Successor: "shop-1",
+	})
 	const want = "2 of 3 pods updated; remaining: shop-0; waiting because the last change has not taken effect yet"
 	if c := status.FindCondition(statusOf(f).Conditions, v1alpha1.ConditionRollingChange); c.Message != want {
 		t.Errorf("%q, want %q", c.Message, want)
@@ -30,8 +36,10 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 		outdated string
 		waits    bool
 	}{
-		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-1", waits: true}, {level: ag.LevelLogins, age: time.Minute, outdated: "shop-1", waits: false},
-		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-0", waits: false}, {level: ag.ManagerLevel, age: 20 * time.Second, outdated: "shop-1", waits: false},
+		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-1", waits: true},
+		{level: ag.LevelLogins, age: time.Minute, outdated: "shop-1", waits: false},
+		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-0", waits: false},
+		{level: ag.ManagerLevel, age: 20 * time.Second, outdated: "shop-1", waits: false},
 	} {
 		f := threeInStep()
 		f.Report.Now = f.Now

@@ -19,8 +19,8 @@ const followAgain = 250 * time.Millisecond
 type routes struct{ seen sync.Map }
 
 type route struct {
-	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod. The slices
-	// are not read again until one of them changes.
+	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod.
+	// The slices are not read again until one of them changes.
 	versions string
 	// cutSince is when the route was first found broken.
 	cutSince time.Time
@@ -28,7 +28,8 @@ type route struct {
 
 func (r *routes) forget(group types.UID) { r.seen.Delete(group) }
 
-// checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or if no primary is up.
+// checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or
+// if no primary is up.
 func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *status.CutOff {
 	if w := f.Writes(); w.Down() || !w.PrimaryUp() || !f.Initialized() {
 		r.routes.forget(f.Group.UID)
@@ -52,7 +53,11 @@ func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *statu
 	return &status.CutOff{Verdict: *v, Recent: recent}
 }
 
-func (r *Reconciler) followService(ctx context.Context, f status.GroupFacts, known string) (versions string, cut *status.Verdict) {
+func (r *Reconciler) followService(
+	ctx context.Context,
+	f status.GroupFacts,
+	known string,
+) (versions string, cut *status.Verdict) {
 	name := f.Group.ListenerName()
 	pod := f.Scope.Pods[f.Holder()]
 	if pod == nil {

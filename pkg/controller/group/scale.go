@@ -10,9 +10,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// retire deletes the pods and Secrets of removed replicas. The list in the status is no proof, because it can be lost: the
-// primary and the Lease must not know the replica either. report is nil if the engine's step has failed.
-func (r *Reconciler) retire(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+// retire deletes the pods and Secrets of removed replicas. The list in the status is no proof, because it can be lost:
+// the primary and the Lease must not know the replica either. report is nil if the engine's step has failed.
+func (r *Reconciler) retire(
+	ctx context.Context,
+	sc *scope.Scope,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+) error {
 	var errs []error
 	for ordinal := len(sc.Server.Replicas); ordinal < scaling.MaxReplicas; ordinal++ {
 		name := group.ReplicaName(ordinal)
@@ -21,8 +26,8 @@ func (r *Reconciler) retire(ctx context.Context, sc *scope.Scope, group *v1alpha
 	return errors.Join(errs...)
 }
 
-// removing returns why a rollout must wait for the removal of a replica, or "". A removal that is blocked holds nothing up,
-// because a new pod can be what it needs.
+// removing returns why a rollout must wait for the removal of a replica, or "". A removal that is blocked holds nothing
+// up, because a new pod can be what it needs.
 func removing(report *agops.Report) string {
 	if x := report.Scaling().Next(); x.Replica != "" && !x.Blocked && x.Step != scaling.SwitchOver {
 		return x.Replica + " is being removed"

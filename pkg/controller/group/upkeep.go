@@ -21,16 +21,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// upkeepPatience is how long a pass waits for the upkeep that it has started. It equals the delay between two steps of a
-// failover.
+// upkeepPatience is how long a pass waits for the upkeep that it has started. It equals the delay between
+// two steps of a failover.
 const upkeepPatience = 200 * time.Millisecond
 
-// calmFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep groups from
-// resting, and so stay busy.
+// calmFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep
+// groups from resting, and so stay busy.
 const calmFactor = 5
 
-// upkeeps runs the upkeep of each group, which is the work on its Kubernetes objects, in the background. An admission webhook
-// can delay a write for as long as a whole failover takes, so neither the group's next step nor a queue worker may wait for it.
+// upkeeps runs the upkeep of each group, which is the work on its Kubernetes objects, in the background.
+// An admission webhook can delay a write for as long as a whole failover takes, so neither the group's
+// next step nor a queue worker may wait for it.
 // At most one upkeep runs for each group, and none while another controller may lead.
 type upkeeps struct {
 	// patience is how long a pass waits for its upkeep. With zero, it waits until the upkeep has finished.
@@ -61,10 +62,19 @@ type kept struct {
 }
 
 // keepFunc runs one upkeep. It must call newest for the state of the servers just before it acts on that state.
-type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error)
+type keepFunc func(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	newest func() *agops.Report,
+) (*scope.Scope, error)
 
 // run starts an upkeep unless one is in progress. It returns the latest result, and whether this call produced it.
-func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (last *kept, fresh bool) {
+func (u *upkeeps) run(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	keep keepFunc,
+) (last *kept, fresh bool) {
 	k, done := u.begin(ctx, group, report, keep)
 	if done != nil {
 		if patience := u.patience; patience > 0 {
@@ -89,7 +99,12 @@ func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailability
 }
 
 // begin starts an upkeep and returns a channel that is closed when it finishes. The channel is nil if none was started.
-func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (*upkeep, <-chan struct{}) {
+func (u *upkeeps) begin(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	keep keepFunc,
+) (*upkeep, <-chan struct{}) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	key := client.ObjectKeyFromObject(group)
@@ -131,13 +146,19 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 	return k, done
 }
 
-// keepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group must not
-// crash the process.
-func keepSafely(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, keep keepFunc, newest func() *agops.Report) *kept {
+// keepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group
+// must not crash the process.
+func keepSafely(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	keep keepFunc,
+	newest func() *agops.Report,
+) *kept {
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
 		if p := recover(); p != nil {
-			log.Error(fmt.Errorf("panic: %v", p), "cannot keep the objects of the group", "stack", string(debug.Stack()))
+			log.Error(fmt.Errorf("panic: %v", p), "cannot keep the objects of the group",
+				"stack", string(debug.Stack()))
 		}
 	}()
 	sc, err := keep(ctx, group, newest)

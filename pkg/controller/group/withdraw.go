@@ -17,10 +17,18 @@ import (
 // withdrawLimit is the deadline of WithdrawAvailable.
 const withdrawLimit = 5 * time.Second
 
-// WithdrawAvailable changes the condition Available from True to Unknown while a pass is still running, because writes may be
-// failing, and withdraws the readiness of the replicas in unready. The pass writes the rest of the status when it
-// finishes.
-func WithdrawAvailable(ctx context.Context, live client.Reader, c client.StatusClient, key ag.Key, w ag.Writes, now time.Time, unready ...ag.Readiness) error {
+// WithdrawAvailable changes the condition Available from True to Unknown while a pass is still running,
+// because writes may be failing, and withdraws the readiness of the replicas in unready. The pass writes
+// the rest of the status when it finishes.
+func WithdrawAvailable(
+	ctx context.Context,
+	live client.Reader,
+	c client.StatusClient,
+	key ag.Key,
+	w ag.Writes,
+	now time.Time,
+	unready ...ag.Readiness,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawLimit)
 	defer cancel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -33,5 +41,10 @@ func WithdrawAvailable(ctx context.Context, live client.Reader, c client.StatusC
 	next := g.DeepCopy()
 	status.MarkDoubtful(&next.Status, w, now, unready...)
 	server.Of(next).NoteProblems(now)
-	return c.Status().Patch(ctx, next, client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+	return c.Status().Patch(
+		ctx,
+		next,
+		client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	)
 }

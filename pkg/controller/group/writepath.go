@@ -27,17 +27,18 @@ const (
 
 // writePaths makes the write Service route to a new primary promptly.
 //
-// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and it fails for a while
-// after an outage of the API server because its cache is stale. The primary is then up and labeled, but the Service has no
-// endpoints. Any change of the Service triggers an immediate retry, so the operator changes an annotation (a nudge) until the
-// slices contain the primary. After that, nothing is read or written until the primary changes.
+// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and
+// it fails for a while after an outage of the API server because its cache is stale. The primary is then
+// up and labeled, but the Service has no endpoints. Any change of the Service triggers an immediate
+// retry, so the operator changes an annotation (a nudge) until the slices contain the primary. After
+// that, nothing is read or written until the primary changes.
 type writePaths struct {
 	mu    sync.Mutex
 	known map[types.UID]writePath // by group
 }
 
-// writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and whether the
-// EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
+// writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and
+// whether the EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
 type writePath struct {
 	primary  types.UID // the UID of the primary's pod
 	since    time.Time
@@ -54,8 +55,8 @@ func (p writePath) nudge(now time.Time) bool {
 	return now.Sub(last) >= pathPatience
 }
 
-// followPrimary checks the write Services once and nudges those that lag. It returns no error: after a failure it asks for
-// another pass.
+// followPrimary checks the write Services once and nudges those that lag. It returns no error: after a
+// failure it asks for another pass.
 func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	pod := labelledPrimary(f)
 	if pod == nil || f.Scope.Paused {
@@ -82,16 +83,25 @@ func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 		if follows || err != nil || !due {
 			continue
 		}
-		patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339))
-		if err := r.Patch(ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager)); err == nil {
+		patch := fmt.Sprintf(
+			`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339),
+		)
+		if err := r.Patch(
+			ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager),
+		); err == nil {
 			p.nudged = f.Now
 		}
 	}
 }
 
-// follows reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own it or
-// cannot check it.
-func (r *Reconciler) follows(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, service *corev1.Service, primary string) (bool, error) {
+// follows reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own
+// it or cannot check it.
+func (r *Reconciler) follows(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	service *corev1.Service,
+	primary string,
+) (bool, error) {
 	if err := r.Get(ctx, client.ObjectKeyFromObject(service), service); err != nil {
 		return false, err
 	}
@@ -105,8 +115,8 @@ func (r *Reconciler) follows(ctx context.Context, group *v1alpha1.SQLServerAvail
 	return err == nil && slices.Equal(leads, []string{primary}), err
 }
 
-// labelledPrimary returns the primary's pod if it is up and has the role label that the write Service selects, and otherwise
-// nil.
+// labelledPrimary returns the primary's pod if it is up and has the role label that the write Service
+// selects, and otherwise nil.
 func labelledPrimary(f status.GroupFacts) *corev1.Pod {
 	if !f.Writes().PrimaryUp() {
 		return nil

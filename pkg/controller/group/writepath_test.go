@@ -38,12 +38,26 @@ func newPath(t *testing.T, leads ...string) *path {
 	pod := p.facts.Scope.Pods["shop-0"]
 	pod.UID = "p0"
 	pod.Labels = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: g.ListenerName(),
-		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))}}}
-	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "s", Labels: map[string]string{discoveryv1.LabelServiceName: g.ListenerName()}}}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+		Namespace: g.Namespace,
+		Name:      g.ListenerName(),
+		OwnerReferences: []metav1.OwnerReference{
+			*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup")),
+		},
+	}}
+	slice := &discoveryv1.EndpointSlice{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: g.Namespace,
+			Name:      "s",
+			Labels:    map[string]string{discoveryv1.LabelServiceName: g.ListenerName()},
+		},
+	}
 	slice.AddressType = discoveryv1.AddressTypeIPv4
 	for _, name := range leads {
-		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name}})
+		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
+			Addresses: []string{"10.0.0.1"},
+			TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name},
+		})
 	}
 	p.cli = fake.NewClientBuilder().WithObjects(service, slice).WithInterceptorFuncs(interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, o ...client.ListOption) error {
@@ -53,7 +67,13 @@ func newPath(t *testing.T, leads ...string) *path {
 			}
 			return c.List(ctx, list, o...)
 		},
-		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, o ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context,
+			c client.WithWatch,
+			obj client.Object,
+			patch client.Patch,
+			o ...client.PatchOption,
+		) error {
 			p.patches++
 			return c.Patch(ctx, obj, patch, o...)
 		},
@@ -74,7 +94,10 @@ func (p *path) look(d time.Duration) (again time.Duration) {
 func (p *path) nudgedAt() string {
 	p.t.Helper()
 	var s corev1.Service
-	if err := p.cli.Get(p.t.Context(), types.NamespacedName{Namespace: p.facts.Group.Namespace, Name: p.facts.Group.ListenerName()}, &s); err != nil {
+	if err := p.cli.Get(p.t.Context(), types.NamespacedName{
+		Namespace: p.facts.Group.Namespace,
+		Name:      p.facts.Group.ListenerName(),
+	}, &s); err != nil {
 		p.t.Fatal(err)
 	}
 	return s.Annotations[v1alpha1.AnnotationNudged]
@@ -95,7 +118,11 @@ func TestAServiceThatHasFollowedIsLookedAtOnce(t *testing.T) {
 
 func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 	t.Parallel()
-	for name, leads := range map[string][]string{"nowhere": nil, "to the old primary": {"shop-1"}, "to both": {"shop-0", "shop-1"}} {
+	for name, leads := range map[string][]string{
+		"nowhere":            nil,
+		"to the old primary": {"shop-1"},
+		"to both":            {"shop-0", "shop-1"},
+	} {
 		t.Run("it leads "+name, func(t *testing.T) {
 			t.Parallel()
 			p := newPath(t, leads...)

@@ -13,10 +13,14 @@ import (
 // specification.
 const bindings = "/bindings/"
 
-// binding returns the data of the connection Secret. All values are text, so that they can also be environment variables.
+// binding returns the data of the connection Secret. All values are text, so that they can also be
+// environment variables.
 func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca []byte) (map[string][]byte, error) {
 	target := connstr.Target{
-		Database: l.Spec.Connection.Database, Login: l.LoginName(), Password: password, Dir: bindings + l.ConnectionSecretName(),
+		Database:   l.Spec.Connection.Database,
+		Login:      l.LoginName(),
+		Password:   password,
+		Dir:        bindings + l.ConnectionSecretName(),
 		Integrated: l.IsWindows(),
 	}
 	if target.Database == "" && len(l.Spec.Databases) > 0 {
@@ -24,9 +28,12 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 	}
 	target.Database = wayInside(s, target.Database)
 	data := map[string][]byte{
-		"type": []byte("sqlserver"), "provider": []byte(v1alpha1.ManagedBy),
-		"username": []byte(target.Login), "password": []byte(password), connstr.FileCA: ca,
-		"ca.pem": ca, // Go's driver detects the format of a certificate by its file extension
+		"type":         []byte("sqlserver"),
+		"provider":     []byte(v1alpha1.ManagedBy),
+		"username":     []byte(target.Login),
+		"password":     []byte(password),
+		connstr.FileCA: ca,
+		"ca.pem":       ca, // Go's driver detects the format of a certificate by its file extension
 	}
 	if l.IsWindows() {
 		delete(data, "username")
@@ -40,7 +47,11 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 		target.Port = cmp.Or(port, v1alpha1.PortTDS)
 		data[prefix+"host"], data[prefix+"port"] = []byte(target.Host), []byte(strconv.Itoa(int(target.Port)))
 		for key, driver := range map[string]connstr.Driver{
-			"uri": connstr.Go, "dotnet": connstr.DotNet, "jdbc-url": connstr.JDBC, "odbc": connstr.ODBC, "python": connstr.Python,
+			"uri":      connstr.Go,
+			"dotnet":   connstr.DotNet,
+			"jdbc-url": connstr.JDBC,
+			"odbc":     connstr.ODBC,
+			"python":   connstr.Python,
 		} {
 			text, err := target.For(driver)
 			if err != nil {

@@ -70,7 +70,8 @@ func TestBinding_TheDocumentedPodsHaveTheFilesThatTheStringsName(t *testing.T) {
 		if strings.Contains(text, "kind: ServiceBinding") {
 			bindings++
 			var b struct{ Spec struct{ Name string } }
-			if err := yaml.Unmarshal([]byte(text), &b); err != nil || path.Join("/bindings", b.Spec.Name) != path.Dir(certificate) {
+			if err := yaml.Unmarshal([]byte(text), &b); err != nil ||
+				path.Join("/bindings", b.Spec.Name) != path.Dir(certificate) {
 				t.Errorf("this binding does not mount the Secret at %s (%v):\n%s", path.Dir(certificate), err, text)
 			}
 			continue

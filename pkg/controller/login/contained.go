@@ -8,18 +8,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// namesSystemDatabase returns why a login must not have a user in one of its databases, or "". Rights in the master or msdb of a
-// contained group are a way to sysadmin.
+// namesSystemDatabase returns why a login must not have a user in one of its databases, or "". Rights in the master or
+// msdb of a contained group are a way to sysadmin.
 func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	for _, d := range l.Spec.Databases {
 		if ag.Contained(s.Group.Contained()).System(d.Name) {
-			return d.Name + " is a system database of the contained group, in which no object can give rights. Remove it from spec.databases"
+			return d.Name + " is a system database of the contained group, in which no object can give rights. " +
+				"Remove it from spec.databases"
 		}
 	}
 	return ""
 }
 
-// wayInside returns the database for connection strings. A login of a contained group is known only if they name one of the group's.
+// wayInside returns the database for connection strings. A login of a contained group is known only if
+// they name one of the group's.
 func wayInside(s declared.Server, database string) string {
 	group := ag.Contained(s.Group.Contained())
 	switch name := strings.ToLower(database); {

@@ -17,7 +17,12 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 	l := &v1alpha1.SQLServerLogin{}
 	l.Name = "web"
 	l.Namespace = "sales"
-	for asked, want := range map[string]string{"": "my_shop_master", "Master": "my_shop_master", "msdb": "my_shop_msdb", "orders": "orders"} {
+	for asked, want := range map[string]string{
+		"":       "my_shop_master",
+		"Master": "my_shop_master",
+		"msdb":   "my_shop_msdb",
+		"orders": "orders",
+	} {
 		l.Spec.Connection.Database = asked
 		data, err := binding(l, s, "Passw0rd", nil)
 		if err != nil || string(data["database"]) != want || !strings.Contains(string(data["dotnet"]), want) {

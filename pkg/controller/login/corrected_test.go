@@ -13,7 +13,10 @@ func TestReleased_APasswordComesFromAnyKeyOfAUsersSecret(t *testing.T) {
 		if !r.Since("0.3.0") {
 			return
 		}
-		for thing, key := range map[string]string{"a key that no server uses": "app", "a key that a server uses": "product"} {
+		for thing, key := range map[string]string{
+			"a key that no server uses": "app",
+			"a key that a server uses":  "product",
+		} {
 			server := &v1alpha1.SQLServerInstance{}
 			server.Namespace = "data"
 			server.Name = "third"

@@ -13,20 +13,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// initializing returns a database of the login whose init scripts have not ended, or "". A login that has no connection Secret yet
-// waits for it, because the Secret lets applications start.
+// initializing returns a database of the login whose init scripts have not ended, or "". A login that has no connection
+// Secret yet waits for it, because the Secret lets applications start.
 func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
 	if l.Status.Binding != nil {
 		return "", nil
 	}
 	var all v1alpha1.SQLServerDatabaseList
-	if err := r.List(ctx, &all, client.InNamespace(l.Namespace), client.UnsafeDisableDeepCopy); err != nil && !meta.IsNoMatchError(err) {
+	if err := r.List(ctx, &all, client.InNamespace(l.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
+		!meta.IsNoMatchError(err) {
 		return "", fmt.Errorf("list the databases of namespace %s: %w", l.Namespace, err)
 	}
 	for i := range all.Items {
 		db := &all.Items[i]
 		if db.Spec.ServerRef == l.Spec.ServerRef && db.InitPending() && !conflicts(db) &&
-			slices.ContainsFunc(databases(l), func(d ag.LoginDatabase) bool { return strings.EqualFold(d.Name, db.DatabaseName()) }) {
+			slices.ContainsFunc(databases(l), func(d ag.LoginDatabase) bool {
+				return strings.EqualFold(d.Name, db.DatabaseName())
+			}) {
 			return db.DatabaseName(), nil
 		}
 	}

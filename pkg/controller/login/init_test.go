@@ -10,7 +10,12 @@ import (
 
 func TestReconcile_ANewLoginWaitsForTheInitScriptsOfItsDatabase(t *testing.T) {
 	t.Parallel()
-	for phase, waits := range map[v1alpha1.InitPhase]bool{"": true, v1alpha1.InitRunning: true, v1alpha1.InitFailed: true, v1alpha1.InitDone: false} {
+	for phase, waits := range map[v1alpha1.InitPhase]bool{
+		"":                   true,
+		v1alpha1.InitRunning: true,
+		v1alpha1.InitFailed:  true,
+		v1alpha1.InitDone:    false,
+	} {
 		db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "orders"}}
 		db.Spec.ServerRef.Name = "demo"
 		db.Spec.InitScripts = make([]v1alpha1.InitScript, 1)

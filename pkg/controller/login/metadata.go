@@ -19,33 +19,42 @@ import (
 // invalidMetadata returns why the connection Secret cannot have the labels and annotations of the spec, or "".
 func invalidMetadata(c v1alpha1.LoginConnection) string {
 	path := field.NewPath("spec", "connection")
-	errs := slices.Concat(metavalidation.ValidateLabels(c.Labels, path.Child("labels")), apivalidation.ValidateAnnotations(c.Annotations, path.Child("annotations")))
+	errs := slices.Concat(
+		metavalidation.ValidateLabels(c.Labels, path.Child("labels")),
+		apivalidation.ValidateAnnotations(c.Annotations, path.Child("annotations")),
+	)
 	if len(errs) > 0 {
 		// The first in a fixed order, so that the status does not change from pass to pass.
-		return slices.MinFunc(errs, func(a, b *field.Error) int { return strings.Compare(a.Error(), b.Error()) }).Error()
+		return slices.MinFunc(errs, func(a, b *field.Error) int {
+			return strings.Compare(a.Error(), b.Error())
+		}).Error()
 	}
 	for _, key := range slices.Concat(slices.Sorted(maps.Keys(c.Labels)), slices.Sorted(maps.Keys(c.Annotations))) {
-		if strings.HasPrefix(key, v1alpha1.Group+"/") || slices.Contains([]string{v1alpha1.LabelName, v1alpha1.LabelManagedBy, v1alpha1.LabelInstance}, key) {
+		if strings.HasPrefix(key, v1alpha1.Group+"/") ||
+			slices.Contains([]string{v1alpha1.LabelName, v1alpha1.LabelManagedBy, v1alpha1.LabelInstance}, key) {
 			return fmt.Sprintf("the key %s belongs to the operator: remove it from spec.connection", key)
 		}
 	}
 	return ""
 }
 
-// unsharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "". Labels and
-// annotations can tell another program to copy the connection Secret elsewhere, so the author of a login could otherwise read
-// any Secret of the namespace.
+// unsharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "".
+// Labels and annotations can tell another program to copy the connection Secret elsewhere, so the author of a login
+// could otherwise read any Secret of the namespace.
 func unsharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
 	c := l.Spec.Connection
-	if len(c.Labels)+len(c.Annotations) == 0 || origin(l, password) == "" || password.Labels[v1alpha1.LabelUsable] == "true" {
+	if len(c.Labels)+len(c.Annotations) == 0 ||
+		origin(l, password) == "" ||
+		password.Labels[v1alpha1.LabelUsable] == "true" {
 		return ""
 	}
-	return fmt.Sprintf("the labels and annotations in spec.connection can make other programs copy the password in Secret %s. To allow that: %s",
+	return fmt.Sprintf("the labels and annotations in spec.connection can make other programs copy the password in "+
+		"Secret %s. To allow that: %s",
 		password.Name, advice.On(l.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
 }
 
-// origin returns the name of the user's Secret that the password in a Secret has come from, or "". A login keeps its password
-// when passwordSecretRef is removed, so that can also be true of the operator's Secrets.
+// origin returns the name of the user's Secret that the password in a Secret has come from, or "". A login keeps its
+// password when passwordSecretRef is removed, so that can also be true of the operator's Secrets.
 func origin(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
 	switch {
 	case secret == nil:
@@ -63,8 +72,8 @@ func noteOrigin(o *metav1.ObjectMeta, name string) {
 	}
 }
 
-// declare gives the connection Secret the labels and annotations of the spec, and removes those that the spec had before. What
-// others have set stays.
+// declare gives the connection Secret the labels and annotations of the spec, and removes those that the spec had
+// before. What others have set stays.
 func declare(o *metav1.ObjectMeta, c v1alpha1.LoginConnection) {
 	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
 		delete(o.Labels, key)

@@ -33,8 +33,11 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	password := secret("web-password", nil)
 	get(connection)
 	get(password)
-	if connection.Labels["team"] != "shop" || connection.Annotations["example.com/copy-to"] != "shop" || password.Labels["team"] != "" {
-		t.Fatalf("the connection Secret has %v and %v, the other one %v", connection.Labels, connection.Annotations, password.Labels)
+	if connection.Labels["team"] != "shop" ||
+		connection.Annotations["example.com/copy-to"] != "shop" ||
+		password.Labels["team"] != "" {
+		t.Fatalf("the connection Secret has %v and %v, the other one %v",
+			connection.Labels, connection.Annotations, password.Labels)
 	}
 	connection.Labels["theirs"] = "x"
 	update(connection)
@@ -45,7 +48,10 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	connection = secret("web-connection", nil)
 	get(connection)
-	if c := connection; c.Labels["team"] != "sales" || c.Labels["tier"] != "" || c.Labels["theirs"] != "x" || c.Annotations["example.com/copy-to"] != "" {
+	if c := connection; c.Labels["team"] != "sales" ||
+		c.Labels["tier"] != "" ||
+		c.Labels["theirs"] != "x" ||
+		c.Annotations["example.com/copy-to"] != "" {
 		t.Errorf("after the change it has %v and %v", c.Labels, c.Annotations)
 	}
 	version := connection.ResourceVersion
@@ -73,7 +79,10 @@ func TestConnectionMetadata_CannotCarryAnotherSecretAway(t *testing.T) {
 	t.Parallel()
 	theirs := secret("theirs", map[string]string{"token": "Their;T0ken"})
 	w := newWorld(t, theirs, login("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "theirs"}, Key: "token"}
+		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+			LocalObjectReference: corev1.LocalObjectReference{Name: "theirs"},
+			Key:                  "token",
+		}
 		l.Spec.Connection.Annotations = map[string]string{"example.com/copy-to": "mine"}
 	}))
 	w.wants(w.pass("web"), "False", "SecretRefused", "kubectl label secret theirs")
@@ -89,9 +98,13 @@ func TestConnectionMetadata_CannotCarryAnotherSecretAway(t *testing.T) {
 
 func TestConnectionMetadata_AUsersPasswordStaysTheirsWhenItsReferenceIsRemoved(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, secret("theirs", map[string]string{"token": "Their;T0ken"}), login("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "theirs"}, Key: "token"}
-	}))
+	w := newWorld(t, secret("theirs", map[string]string{"token": "Their;T0ken"}),
+		login("web", func(l *v1alpha1.SQLServerLogin) {
+			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+				LocalObjectReference: corev1.LocalObjectReference{Name: "theirs"},
+				Key:                  "token",
+			}
+		}))
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	edit := func(change func(*v1alpha1.SQLServerLoginSpec)) {
 		t.Helper()

@@ -27,8 +27,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// Monitoring reconciles spec.monitoringLogin of groups and instances, and writes their condition MonitoringLoginReady. That
-// condition is also the record that a login may exist, so it is written before the first task.
+// Monitoring reconciles spec.monitoringLogin of groups and instances, and writes their condition MonitoringLoginReady.
+// That condition is also the record that a login may exist, so it is written before the first task.
 type Monitoring struct {
 	client.Client
 	// Live reads users' Secrets, which the cache does not hold.
@@ -41,7 +41,9 @@ type Monitoring struct {
 
 // SetupWithManager registers the reconciler.
 func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).WatchesRawSource(r.secrets.source(r.Live)).Complete(leader.Only(r))
+	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
+		WatchesRawSource(r.secrets.source(r.Live)).
+		Complete(leader.Only(r))
 }
 
 // Reconcile runs one pass over one server.
@@ -64,7 +66,8 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	next := s.Copy()
 	now := r.Clock.Now()
-	ready.Type, ready.ObservedGeneration, ready.LastTransitionTime = v1alpha1.ConditionMonitoringLoginReady, s.Meta().Generation, metav1.NewTime(now)
+	ready.Type, ready.ObservedGeneration, ready.LastTransitionTime = v1alpha1.ConditionMonitoringLoginReady,
+		s.Meta().Generation, metav1.NewTime(now)
 	if list := next.StatusFields().Conditions; ready.Status == "" {
 		meta.RemoveStatusCondition(list, ready.Type)
 	} else {
@@ -75,7 +78,12 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	next.NoteProblems(now)
 	// The patch replaces all conditions, so it must not undo what the server's own reconciler has just written.
-	err = r.Status().Patch(ctx, next.Object(), client.MergeFromWithOptions(s.Object(), client.MergeFromWithOptimisticLock{}), client.FieldOwner(declared.FieldOwner))
+	err = r.Status().Patch(
+		ctx,
+		next.Object(),
+		client.MergeFromWithOptions(s.Object(), client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(declared.FieldOwner),
+	)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: whileWorking}, nil
 	}
@@ -86,8 +94,13 @@ func blocked(format string, args ...any) (metav1.Condition, time.Duration, error
 	return declared.No(v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...)), declared.ForPerson, nil
 }
 
-// check sends the task, and returns the condition and the delay until the next pass. Both are zero once the login is dropped.
-func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1.Condition) (metav1.Condition, time.Duration, error) {
+// check sends the task, and returns the condition and the delay until the next pass. Both are zero once
+// the login is dropped.
+func (r *Monitoring) check(
+	ctx context.Context,
+	s declared.Server,
+	stored metav1.Condition,
+) (metav1.Condition, time.Duration, error) {
 	spec := s.ServerSpec().MonitoringLogin
 	version := ""
 	t := ag.LoginTask{Delete: true}
@@ -109,17 +122,23 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
 	}
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
-		return declared.Unknown(v1alpha1.ReasonServerUnavailable, "cannot check the monitoring login: "+why), declared.AfterFailure, nil
+		return declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			"cannot check the monitoring login: "+why), declared.AfterFailure, nil
 	}
 	if s.Why != "" {
 		return unavailable(s.Why)
 	}
 	a, err := tasks.Ask(ctx, r.Tasks, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, ag.Task{
-		ID: fmt.Sprintf("monitoring login/%d/%d/%s", s.Meta().Generation, s.Epoch, version), Kind: ag.TaskMonitoringLogin, AGUID: s.UID, Epoch: s.Epoch, Login: &t,
+		ID:    fmt.Sprintf("monitoring login/%d/%d/%s", s.Meta().Generation, s.Epoch, version),
+		Kind:  ag.TaskMonitoringLogin,
+		AGUID: s.UID,
+		Epoch: s.Epoch,
+		Login: &t,
 	})
 	switch {
 	case tasks.TooOld(a, err):
-		return blocked("%s%s runs an older instance manager. To update it: %s", failed, s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))
+		return blocked("%s%s runs an older instance manager. To update it: %s",
+			failed, s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))
 	case err != nil:
 		return unavailable("the instance manager of " + s.Primary + " does not respond")
 	case a.Error != nil && (a.Error.Kind == ag.ErrPerson || a.Error.Kind == ag.ErrMsg):
@@ -130,7 +149,8 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 	case a.State != ag.TaskDone || a.Login == nil: // every check starts as a running task
 		return stored, whileWorking, nil
 	case len(a.Login.Behind) > 0:
-		return declared.Unknown(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(a.Login.Behind, ", ")+" to copy the monitoring login"), forDatabase, nil
+		return declared.Unknown(v1alpha1.ReasonLoginInProgress,
+			"waiting for "+strings.Join(a.Login.Behind, ", ")+" to copy the monitoring login"), forDatabase, nil
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
 	}
@@ -144,14 +164,21 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 }
 
 // secret returns the Secret with the password, or why the spec cannot be applied.
-func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alpha1.MonitoringLoginSpec) (secret *corev1.Secret, why string, err error) {
+func (r *Monitoring) secret(
+	ctx context.Context,
+	s declared.Server,
+	spec *v1alpha1.MonitoringLoginSpec,
+) (secret *corev1.Secret, why string, err error) {
 	ref := spec.PasswordSecretRef
 	secret = &corev1.Secret{}
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: s.Key.Namespace, Name: ref.Name}, secret); client.IgnoreNotFound(err) != nil {
+	if err := r.Live.Get(
+		ctx, client.ObjectKey{Namespace: s.Key.Namespace, Name: ref.Name}, secret,
+	); client.IgnoreNotFound(err) != nil {
 		return nil, "", fmt.Errorf("read Secret %s: %w", ref.Name, err)
 	}
 	var ours corev1.SecretList
-	if err := r.List(ctx, &ours, client.InNamespace(s.Key.Namespace), client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}, client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.List(ctx, &ours, client.InNamespace(s.Key.Namespace),
+		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, "", fmt.Errorf("list the operator's Secrets: %w", err)
 	}
 	password := textfile.SharedPassword(secret.Data[ref.Key])
@@ -169,13 +196,15 @@ func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alph
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy,
 		secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority,
 		declared.IsRecoveryKey(secret.Data[ref.Key]):
-		why = "Secret " + ref.Name + " belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
+		why = "Secret " + ref.Name +
+			" belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
 	case !isText(password):
 		flaw := passwordflaw.InSecret(s.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
 		why = fmt.Sprintf("the password in Secret %s is not text: it %s. "+
 			"The login gets the password when you correct the Secret. %s", ref.Name, flaw.Cause, flaw.Remedy())
 	case copied >= 0:
-		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s", ours.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
+		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s",
+			ours.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
 	}
 	return secret, why, nil
 }

@@ -32,8 +32,15 @@ type watched struct {
 
 func newWatched(t *testing.T, name string, objects ...client.Object) *watched {
 	t.Helper()
-	w := newWorld(t, append(objects, secret("tools", map[string]string{"password": toolsPassword + "\n", "dsn": "sqlserver://" + toolsPassword}))...)
-	return &watched{world: w, r: &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock}, key: client.ObjectKey{Namespace: "data", Name: name}}
+	w := newWorld(t, append(objects, secret("tools", map[string]string{
+		"password": toolsPassword + "\n",
+		"dsn":      "sqlserver://" + toolsPassword,
+	}))...)
+	return &watched{
+		world: w,
+		r:     &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock},
+		key:   client.ObjectKey{Namespace: "data", Name: name},
+	}
 }
 
 func (w *watched) view() resource.View {
@@ -58,7 +65,10 @@ func (w *watched) edit(change func(resource.View)) {
 func (w *watched) declare(name, secret, key string) {
 	w.t.Helper()
 	w.edit(func(v resource.View) {
-		v.ServerSpec().MonitoringLogin = &v1alpha1.MonitoringLoginSpec{Name: name, PasswordSecretRef: v1alpha1.SecretKeyRef{Name: secret, Key: key}}
+		v.ServerSpec().MonitoringLogin = &v1alpha1.MonitoringLoginSpec{
+			Name:              name,
+			PasswordSecretRef: v1alpha1.SecretKeyRef{Name: secret, Key: key},
+		}
 	})
 }
 
@@ -76,7 +86,10 @@ func (w *watched) says(status metav1.ConditionStatus, text string) {
 		c = *found
 	}
 	isProblem := status == "False" || c.Reason == "InvisibleCharacter"
-	if c.Status != status || !strings.Contains(c.Message, text) || strings.Contains(c.Message, toolsPassword) || meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != isProblem {
+	if c.Status != status ||
+		!strings.Contains(c.Message, text) ||
+		strings.Contains(c.Message, toolsPassword) ||
+		meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != isProblem {
 		w.t.Errorf("want %q with %q: %+v", status, text, all)
 	}
 }
@@ -92,7 +105,9 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 		w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
 		w.says("Unknown", "waiting for demo-1")
 		w.m.Answer = has(ag.LoginResult{})
-		if w.says("True", "log in as watcher"); w.m.Last().Kind != ag.TaskMonitoringLogin || w.last().Name != "watcher" || w.last().Password != toolsPassword {
+		if w.says("True", "log in as watcher"); w.m.Last().Kind != ag.TaskMonitoringLogin ||
+			w.last().Name != "watcher" ||
+			w.last().Password != toolsPassword {
 			t.Errorf("asked for %+v", w.last())
 		}
 		w.declare("agent", "other", "word")
@@ -141,7 +156,10 @@ func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 	}
 	w := newWatched(t, "demo")
 	w.declare("watcher", "tools", "password")
-	w.m.Answer = ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: "it " + advice.TooOldForTask}}
+	w.m.Answer = ag.TaskAnswer{
+		State: ag.TaskRefused,
+		Error: &ag.Error{Kind: ag.ErrConflict, Message: "it " + advice.TooOldForTask},
+	}
 	w.says("False", "kubectl mssql restart demo demo-0 -n data")
 }
 
@@ -152,11 +170,26 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 		change func(*object)
 		reason string
 	}{
-		"its name":            {change: func(l *object) { l.Spec.Name = "watcher" }, reason: v1alpha1.ReasonLoginRefused},
-		"another spelling":    {change: func(l *object) { l.Spec.Name = "Ｗat\u200bCHER" }, reason: v1alpha1.ReasonLoginRefused},
-		"its password":        {change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "password") }, reason: v1alpha1.ReasonSecretRefused},
-		"another key":         {change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "dsn") }, reason: v1alpha1.ReasonSecretRefused},
-		"a connection Secret": {change: func(l *object) { l.Spec.Connection.SecretName = "tools" }, reason: v1alpha1.ReasonSecretRefused},
+		"its name": {
+			change: func(l *object) { l.Spec.Name = "watcher" },
+			reason: v1alpha1.ReasonLoginRefused,
+		},
+		"another spelling": {
+			change: func(l *object) { l.Spec.Name = "Ｗat\u200bCHER" },
+			reason: v1alpha1.ReasonLoginRefused,
+		},
+		"its password": {
+			change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "password") },
+			reason: v1alpha1.ReasonSecretRefused,
+		},
+		"another key": {
+			change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "dsn") },
+			reason: v1alpha1.ReasonSecretRefused,
+		},
+		"a connection Secret": {
+			change: func(l *object) { l.Spec.Connection.SecretName = "tools" },
+			reason: v1alpha1.ReasonSecretRefused,
+		},
 	} {
 		for _, objectFirst := range []bool{false, true} {
 			w := newWatched(t, "demo", login("web", c.change))
@@ -174,7 +207,9 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 	usable.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	w := newWatched(t, "single", usable)
 	w.declare("watcher", "scripts", "password")
-	if data, why, err := declared.UsableSecret(t.Context(), w.Client, w.Live, "data", "scripts", "init.sql"); data != nil || !strings.Contains(why, "belongs to the server single") {
+	if data, why, err := declared.UsableSecret(
+		t.Context(), w.Client, w.Live, "data", "scripts", "init.sql",
+	); data != nil || !strings.Contains(why, "belongs to the server single") {
 		t.Errorf("a database can use the Secret: %q, %v", why, err)
 	}
 }
@@ -185,7 +220,8 @@ func TestMonitoring_WritesNothingAtRestAndNoticesANewPassword(t *testing.T) {
 		w := newWatched(t, "demo")
 		cost := &declaredtest.Meter{}
 		w.declare("watcher", "tools", "password")
-		w.r.Client, w.r.Live, w.r.Tasks = cost.Cached(w.Client), cost.Live(w.Client), &declaredtest.Checker{Manager: w.m, Cost: cost}
+		w.r.Client, w.r.Live, w.r.Tasks = cost.Cached(w.Client), cost.Live(w.Client),
+			&declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w.r, "demo")
 		go w.r.secrets.run(t.Context(), w.r.Live, wake)
 		wait(time.Minute)
@@ -194,7 +230,10 @@ func TestMonitoring_WritesNothingAtRestAndNoticesANewPassword(t *testing.T) {
 		if got := cost.Take(); got.Writes > 0 || got.Checks != 6 {
 			t.Errorf("an hour at rest: %+v", got)
 		}
-		if err := w.Update(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tools"}, Data: map[string][]byte{"password": []byte("New;Passw0rd")}}); err != nil {
+		if err := w.Update(t.Context(), &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tools"},
+			Data:       map[string][]byte{"password": []byte("New;Passw0rd")},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if wait(time.Minute); w.last().Password != "New;Passw0rd" {

@@ -19,8 +19,8 @@ import (
 // outcome is the result of one pass, from which the status is filled.
 type outcome struct {
 	ready metav1.Condition
-	// usable is true if the login has everything that is declared. refused is true if the login was not changed and a person
-	// must act.
+	// usable is true if the login has everything that is declared. refused is true if the login was not
+	// changed and a person must act.
 	usable, refused bool
 	// published is true if the connection Secret has the login's password.
 	published bool
@@ -34,29 +34,51 @@ type outcome struct {
 
 // current returns the object's stored condition Ready.
 func current(l *v1alpha1.SQLServerLogin) metav1.Condition {
-	return declared.Current(l, declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
+	return declared.Current(l,
+		declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
 // told converts the instance manager's response to a task into an outcome.
 func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
 	switch {
 	case l.IsWindows() && tasks.TooOld(a, err):
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Primary+" has yet to restart with spec.activeDirectory"), again: declared.AfterFailure}
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+				s.Primary+" has yet to restart with spec.activeDirectory"),
+			again: declared.AfterFailure,
+		}
 	case managerapi.Unsupported(err):
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
-			"%s runs an older instance manager, which does not know logins: %s", s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary))), again: declared.ForPerson}
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+				"%s runs an older instance manager, which does not know logins: %s",
+				s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary))),
+			again: declared.ForPerson,
+		}
 	case err != nil:
-		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: declared.AfterFailure}
+		return outcome{
+			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
+			again: declared.AfterFailure,
+		}
 	case a.State == ag.TaskRunning:
-		// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
-		if c := current(l); c.ObservedGeneration == l.Generation && (c.Status != metav1.ConditionTrue || p.published()) {
+		// Every check starts as a running task, even if nothing has changed, so keep the condition until
+		// there is a result.
+		if c := current(l); c.ObservedGeneration == l.Generation &&
+			(c.Status != metav1.ConditionTrue || p.published()) {
 			return outcome{ready: c, step: l.Status.Step, again: whileWorking}
 		}
-		return outcome{ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary), step: a.Step, again: whileWorking}
+		return outcome{
+			ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
+			step:  a.Step,
+			again: whileWorking,
+		}
 	case a.State == ag.TaskDone && a.Login != nil:
 		return done(*a.Login, l, s, p)
 	case a.Error == nil:
-		return outcome{ready: declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"), again: declared.AfterFailure}
+		return outcome{
+			ready: declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"),
+			again: declared.AfterFailure,
+		}
 	}
 	o := outcome{result: a.Login, again: declared.AfterFailure}
 	reason, message := ag.PersonNeeded(a.Error.Message)
@@ -99,13 +121,19 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 	o := outcome{result: &r, applied: true, again: declared.AtRest}
 	switch {
 	case r.LookedUp:
-		return outcome{result: &r, ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary), again: whileWorking}
+		return outcome{
+			result: &r,
+			ready:  declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
+			again:  whileWorking,
+		}
 	case len(r.Missing) > 0:
-		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase, fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s)))
+		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
+			fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s)))
 		o.again = forDatabase
 		return o
 	case p.waitFor(r.Behind):
-		o.ready = declared.No(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
+		o.ready = declared.No(v1alpha1.ReasonLoginInProgress,
+			"waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
 		o.again = whileWorking
 		return o
 	case len(r.Silent) > 0:
@@ -113,8 +141,10 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 	}
 	o.usable = true
 	if r.Rights == nil && unrevoked(l) {
-		o.ready = declared.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
-			"which revokes nothing: %s", l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
+		o.ready = declared.No(v1alpha1.ReasonManagerOutdated,
+			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
+				"which revokes nothing: %s",
+				l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
 		o.again = declared.ForPerson
 		return o
 	}
@@ -126,10 +156,14 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 				n++
 			}
 		}
-		message = fmt.Sprintf("login %s is on %d of %d replicas: %s does not respond, and gets it later", l.LoginName(), n-len(r.Silent), n, strings.Join(r.Silent, ", "))
+		message = fmt.Sprintf("login %s is on %d of %d replicas: %s does not respond, and gets it later",
+			l.LoginName(), n-len(r.Silent), n, strings.Join(r.Silent, ", "))
 	}
-	if g := s.Group; g != nil && g.Spec.ServerObjects != nil && g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
-		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report", l.LoginName(), s.Primary, s.Key.Name)
+	if g := s.Group; g != nil &&
+		g.Spec.ServerObjects != nil &&
+		g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
+		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report",
+			l.LoginName(), s.Primary, s.Key.Name)
 	}
 	o.ready = readyWith(message, p.flaw)
 	return o
@@ -147,8 +181,8 @@ func readyWith(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	return ready
 }
 
-// publishes reports whether to write the password to the connection Secret now. The first write waits until the login is
-// usable, including its databases. Later writes follow the login's password, whatever the state of the databases.
+// publishes reports whether to write the password to the connection Secret now. The first write waits until the login
+// is usable, including its databases. Later writes follow the login's password, whatever the state of the databases.
 func (o *outcome) publishes(p passwords) bool {
 	switch {
 	case o.result == nil, o.result.LookedUp, !o.usable && p.connection == nil:
@@ -160,8 +194,8 @@ func (o *outcome) publishes(p passwords) bool {
 	return true
 }
 
-// answers adds the result of a rotate request, if there is one. The request keeps running until the new password is published
-// or the login is refused.
+// answers adds the result of a rotate request, if there is one. The request keeps running until the new password is
+// published or the login is refused.
 func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
 	switch {
 	case q == nil:

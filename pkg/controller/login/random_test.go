@@ -63,10 +63,23 @@ func (k *killable) over(t *testing.T, w *world) {
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			return k.do(o.GetName(), func() error { return c.Create(ctx, o, opts...) })
 		},
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context,
+			c client.WithWatch,
+			o client.Object,
+			p client.Patch,
+			opts ...client.PatchOption,
+		) error {
 			return k.do(o.GetName(), func() error { return c.Patch(ctx, o, p, opts...) })
 		},
-		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+		SubResourcePatch: func(
+			ctx context.Context,
+			c client.Client,
+			sub string,
+			o client.Object,
+			p client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
 			return k.do(sub, func() error { return c.SubResource(sub).Patch(ctx, o, p, opts...) })
 		},
 	})
@@ -85,7 +98,14 @@ type server struct {
 
 func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	l := t.Login
-	f := objectsync.FoundLogin{Exists: s.password != "", SQL: true, Name: l.Name, SID: sid, Works: s.password == l.Password, Earlier: slices.Contains(l.Earlier, s.password)}
+	f := objectsync.FoundLogin{
+		Exists:  s.password != "",
+		SQL:     true,
+		Name:    l.Name,
+		SID:     sid,
+		Works:   s.password == l.Password,
+		Earlier: slices.Contains(l.Earlier, s.password),
+	}
 	what := ""
 	r := ag.LoginResult{Missing: s.missing}
 	step := objectsync.ApplicationLogin(*l, f)
@@ -117,7 +137,9 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 }
 
 func rotate(id string) map[string]string {
-	return map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: id, Kind: v1alpha1.RequestRotate}.String()}
+	return map[string]string{
+		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: id, Kind: v1alpha1.RequestRotate}.String(),
+	}
 }
 
 // Wherever an operator is killed while passwords change, the next one brings login and Secrets together again.
@@ -140,8 +162,12 @@ func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 			l := w.pass("web")
 			w.wants(l, "True", "AsExpected", "")
 			published, own := w.read("web-connection")["password"], w.read("web-password")
-			if s.password == before || published != string(s.password) || own["password"] != published || len(own) != 1 {
-				t.Fatalf("seed %d, password %d: the login has %q after %q, applications %q, the Secret %q", seed, n, string(s.password), string(before), published, own)
+			if s.password == before ||
+				published != string(s.password) ||
+				own["password"] != published ||
+				len(own) != 1 {
+				t.Fatalf("seed %d, password %d: the login has %q after %q, applications %q, the Secret %q",
+					seed, n, string(s.password), string(before), published, own)
 			}
 			if l.Status.LastRequest != nil && l.Status.LastRequest.Result != v1alpha1.RequestDone {
 				t.Fatalf("seed %d, password %d: answered %+v", seed, n, l.Status.LastRequest)

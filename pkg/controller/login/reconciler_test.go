@@ -45,10 +45,18 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	c := declaredtest.Client(t, objects...)
 	m := &declaredtest.Manager{Answer: has(ag.LoginResult{})}
 	n := 0
-	return &world{t: t, m: m, Reconciler: &Reconciler{
-		Client: c, Live: c, Tasks: m, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)), Recorder: events.NewFakeRecorder(100),
-		NewPassword: func() (string, error) { n++; return "Random" + strings.Repeat("x", n), nil },
-	}}
+	return &world{
+		t: t,
+		m: m,
+		Reconciler: &Reconciler{
+			Client:      c,
+			Live:        c,
+			Tasks:       m,
+			Clock:       clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
+			Recorder:    events.NewFakeRecorder(100),
+			NewPassword: func() (string, error) { n++; return "Random" + strings.Repeat("x", n), nil },
+		},
+	}
 }
 
 func secret(name string, data map[string]string) *corev1.Secret {
@@ -60,7 +68,9 @@ func secret(name string, data map[string]string) *corev1.Secret {
 }
 
 func login(name string, change ...func(*v1alpha1.SQLServerLogin)) *v1alpha1.SQLServerLogin {
-	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID("uid-" + name), Generation: 1}}
+	l := &v1alpha1.SQLServerLogin{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID("uid-" + name), Generation: 1},
+	}
 	l.Spec.ServerRef.Name = "demo"
 	l.Spec.Databases = []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}
 	for _, f := range change {
@@ -129,7 +139,11 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 			t.Errorf("%s: applications see %q", x.reason, got)
 		}
 	}
-	if got := w.last(); got.Password != "Randomx" || got.Name != "web" || got.SID != sid || got.Databases[0].Name != "orders" || got.Apply {
+	if got := w.last(); got.Password != "Randomx" ||
+		got.Name != "web" ||
+		got.SID != sid ||
+		got.Databases[0].Name != "orders" ||
+		got.Apply {
 		t.Errorf("asked for %+v", got)
 	}
 	w.m.Answer = has(ag.LoginResult{Silent: []string{"demo-2"}})
@@ -137,20 +151,34 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 	w.wants(l, "True", "AsExpected", "2 of 3 replicas: demo-2 does not respond")
 	got := w.read("web-connection")
 	for key, want := range map[string]string{
-		"type": "sqlserver", "provider": "kubectl-mssql", "host": "demo-rw.data.svc", "port": "1433", "database": "orders", "username": "web",
-		"password": "Randomx", "ca.crt": "the CA", "ro-host": "demo-ro.data.svc", "ro-port": "1433",
-		"ca.pem": "the CA",
+		"type":     "sqlserver",
+		"provider": "kubectl-mssql",
+		"host":     "demo-rw.data.svc",
+		"port":     "1433",
+		"database": "orders",
+		"username": "web",
+		"password": "Randomx",
+		"ca.crt":   "the CA",
+		"ro-host":  "demo-ro.data.svc",
+		"ro-port":  "1433",
+		"ca.pem":   "the CA",
 	} {
 		if got[key] != want {
 			t.Errorf("%s is %q, want %q", key, got[key], want)
 		}
 	}
-	if len(got) != 21 || !strings.HasPrefix(got["uri"], "sqlserver://web:Randomx@demo-rw.data.svc:1433?database=orders&") || !strings.Contains(got["ro-odbc"], "ReadOnly") || l.Status.Binding.Name != "web-connection" {
+	if len(got) != 21 ||
+		!strings.HasPrefix(got["uri"], "sqlserver://web:Randomx@demo-rw.data.svc:1433?database=orders&") ||
+		!strings.Contains(got["ro-odbc"], "ReadOnly") ||
+		l.Status.Binding.Name != "web-connection" {
 		t.Errorf("%d keys, binding %+v", len(got), l.Status.Binding)
 	}
 
 	// At rest nothing is written, also while the primary's manager is asked again.
-	for _, a := range []ag.TaskAnswer{{State: ag.TaskRunning}, has(ag.LoginResult{Silent: []string{"demo-2"}, Behind: []string{"demo-1"}})} {
+	for _, a := range []ag.TaskAnswer{
+		{State: ag.TaskRunning},
+		has(ag.LoginResult{Silent: []string{"demo-2"}, Behind: []string{"demo-1"}}),
+	} {
 		w.m.Answer = a
 		if again := w.pass("web"); again.ResourceVersion != l.ResourceVersion {
 			t.Errorf("status was %+v, and is %+v", l.Status, again.Status)
@@ -196,12 +224,45 @@ func TestReconcile_TellsWhatKeepsALoginBack(t *testing.T) {
 		status       metav1.ConditionStatus
 		reason, text string
 	}{
-		"a weak password":    {answer: person(ag.ReasonWeakPassword), status: "False", reason: "WeakPassword", text: "web-password"},
-		"another password":   {answer: person(ag.ReasonPasswordDiffers), status: "False", reason: "PasswordDiffers", text: "web-password"},
-		"dropped":            {answer: person(ag.ReasonDropped), status: "False", reason: "Dropped", text: "kubectl mssql rotate password demo web"},
-		"no answer":          {err: errors.New("connection refused"), status: "Unknown", reason: "ServerUnavailable", text: "connection refused"},
-		"an old manager":     {answer: ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: "too old"}}, status: "Unknown", reason: "ServerUnavailable", text: "too old"},
-		"a failed statement": {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no such role"}}, status: "False", reason: "StatementFailed", text: "no such role"},
+		"a weak password": {
+			answer: person(ag.ReasonWeakPassword),
+			status: "False",
+			reason: "WeakPassword",
+			text:   "web-password",
+		},
+		"another password": {
+			answer: person(ag.ReasonPasswordDiffers),
+			status: "False",
+			reason: "PasswordDiffers",
+			text:   "web-password",
+		},
+		"dropped": {
+			answer: person(ag.ReasonDropped),
+			status: "False",
+			reason: "Dropped",
+			text:   "kubectl mssql rotate password demo web",
+		},
+		"no answer": {
+			err:    errors.New("connection refused"),
+			status: "Unknown",
+			reason: "ServerUnavailable",
+			text:   "connection refused",
+		},
+		"an old manager": {
+			answer: ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: "too old"}},
+			status: "Unknown",
+			reason: "ServerUnavailable",
+			text:   "too old",
+		},
+		"a failed statement": {
+			answer: ag.TaskAnswer{
+				State: ag.TaskFailed,
+				Error: &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no such role"},
+			},
+			status: "False",
+			reason: "StatementFailed",
+			text:   "no such role",
+		},
 	} {
 		w := newWorld(t, login("web"))
 		w.m.Answer = x.answer

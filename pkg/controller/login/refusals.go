@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// The author of a SQLServerLogin may have no rights on Secrets or on the server. The operator therefore refuses everything that
-// it can detect itself, because a pod may run an older instance manager that lacks these checks.
+// The author of a SQLServerLogin may have no rights on Secrets or on the server. The operator therefore refuses
+// everything that it can detect itself, because a pod may run an older instance manager that lacks these checks.
 
 // reserved returns why no object may manage this login, or "".
 func reserved(l *v1alpha1.SQLServerLogin) string {
@@ -21,18 +21,22 @@ func reserved(l *v1alpha1.SQLServerLogin) string {
 	case l.Status.SID == ag.SIDOfSA:
 		return isSA(l)
 	case objectsync.ReservedLogin(l.LoginName()):
-		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. Choose another name", l.LoginName())
+		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. "+
+			"Choose another name", l.LoginName())
 	}
 	return ""
 }
 
-// namesMonitoringLogin returns why an object must not have its name on this server, or "". Unlike a reserved one, such an object can
-// still drop the login that it has created.
+// namesMonitoringLogin returns why an object must not have its name on this server, or "". Unlike a reserved one, such
+// an object can still drop the login that it has created.
 func namesMonitoringLogin(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	if s.Gone || s.ServerSpec().MonitoringLogin == nil || !objectsync.SameName(l.LoginName(), s.ServerSpec().MonitoringLogin.Name) {
+	if s.Gone ||
+		s.ServerSpec().MonitoringLogin == nil ||
+		!objectsync.SameName(l.LoginName(), s.ServerSpec().MonitoringLogin.Name) {
 		return ""
 	}
-	return fmt.Sprintf("spec.monitoringLogin of %s has the name %s, so no object can have it. Choose another name", s.Key.Name, l.LoginName())
+	return fmt.Sprintf("spec.monitoringLogin of %s has the name %s, so no object can have it. Choose another name",
+		s.Key.Name, l.LoginName())
 }
 
 // lacksDirectory returns why a Windows login cannot be on this server, or "".
@@ -44,7 +48,8 @@ func lacksDirectory(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 }
 
 func isSA(l *v1alpha1.SQLServerLogin) string {
-	return fmt.Sprintf("login %s is sa under another name, and no object can have it. Delete this object and Secret %s, and change the password of sa", l.LoginName(), l.ConnectionSecretName())
+	return fmt.Sprintf("login %s is sa under another name, and no object can have it. "+
+		"Delete this object and Secret %s, and change the password of sa", l.LoginName(), l.ConnectionSecretName())
 }
 
 // namesServerSecret returns why the spec must not use one of the Secrets that it names, or "".
@@ -55,16 +60,20 @@ func (r *Reconciler) namesServerSecret(ctx context.Context, l *v1alpha1.SQLServe
 	}
 	name, key, _ := l.PasswordSecret()
 	if server := used.Owner(name, key); server != "" {
-		return fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no login can use it. Name a Secret of your own in spec.passwordSecretRef", key, name, server), nil
+		return fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no login can use it. "+
+			"Name a Secret of your own in spec.passwordSecretRef", key, name, server), nil
 	}
 	if server := used.Owner(l.ConnectionSecretName(), ""); server != "" {
-		return fmt.Sprintf("Secret %s belongs to the server %s. Create the object again with another connection.secretName", l.ConnectionSecretName(), server), nil
+		return fmt.Sprintf(
+			"Secret %s belongs to the server %s. Create the object again with another connection.secretName",
+			l.ConnectionSecretName(), server,
+		), nil
 	}
 	return "", nil
 }
 
-// ofOperator reports whether passwordSecretRef names something that the operator has created for a purpose other than this
-// login's password.
+// ofOperator reports whether passwordSecretRef names something that the operator has created for a purpose other than
+// this login's password.
 func ofOperator(l *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && (!owns(l, secret) || key != keyPassword)
 }

@@ -65,12 +65,24 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 			gone := secret("gone-sa", map[string]string{"SA_PASSWORD": value})
 			gone.Labels = map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
 			third.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "keys", Key: "product"}
-			third.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{CredentialsSecretRef: &v1alpha1.SecretReference{Name: "keys"}}}}
-			keys := secret("keys", map[string]string{"AWS_SECRET_ACCESS_KEY": value, "product": value, "age": "# created\nAGE-SECRET-KEY-1QQ", "app": "Y0urs;Only"})
+			third.Spec.Backup = &v1alpha1.BackupSpec{
+				Store: &v1alpha1.StoreSpec{
+					S3: &v1alpha1.S3StoreSpec{CredentialsSecretRef: &v1alpha1.SecretReference{Name: "keys"}},
+				},
+			}
+			keys := secret("keys", map[string]string{
+				"AWS_SECRET_ACCESS_KEY": value,
+				"product":               value,
+				"age":                   "# created\nAGE-SECRET-KEY-1QQ",
+				"app":                   "Y0urs;Only",
+			})
 			vault := secret("vault", map[string]string{v1alpha1.MasterKeyPasswordKey: value})
 			vault.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
-			w := newWorld(t, vault, third, gone, company, keys, secret("signer", map[string]string{"tls.key": value}), login("web"), login("other"), secret("demo-sa", map[string]string{"SA_PASSWORD": value}), secret("demo-operator", map[string]string{"password": value}),
-				secret("mine", map[string]string{"sa": value, "app": "Y0urs;Only"}), secret("cert", map[string]string{"tls.key": value}))
+			w := newWorld(t, vault, third, gone, company, keys, secret("signer", map[string]string{"tls.key": value}),
+				login("web"), login("other"), secret("demo-sa", map[string]string{"SA_PASSWORD": value}),
+				secret("demo-operator", map[string]string{"password": value}),
+				secret("mine", map[string]string{"sa": value, "app": "Y0urs;Only"}),
+				secret("cert", map[string]string{"tls.key": value}))
 			w.pass("other")
 			w.change("web", func(l *v1alpha1.SQLServerLogin) {
 				l.Spec.PasswordSecretRef = x.password
@@ -83,7 +95,9 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 				return
 			}
 			w.wants(w.pass("web"), "False", "SecretRefused", "Secret ")
-			if len(w.m.Asked) > 0 || w.read("web-connection")["password"] != before || w.read("single-operator") != nil {
+			if len(w.m.Asked) > 0 ||
+				w.read("web-connection")["password"] != before ||
+				w.read("single-operator") != nil {
 				t.Errorf("%d tasks were sent, or a Secret was written", len(w.m.Asked))
 			}
 		})
@@ -114,7 +128,9 @@ func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 		t.Errorf("the password is published, or %d tasks were sent", len(w.m.Asked))
 	}
 
-	w = newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.Databases[0].Roles = []string{"ｄb_owner "} }))
+	w = newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) {
+		l.Spec.Databases[0].Roles = []string{"ｄb_owner "}
+	}))
 	w.pass("web")
 	if got := w.last().Databases[0].Roles[0]; got != "db_owner" {
 		t.Errorf("an older manager does not recognize the role %q", got)
@@ -128,7 +144,9 @@ func TestReconcile_KeepsThePasswordOfALoginThatWasNotDropped(t *testing.T) {
 		w.pass("web")
 		if why == "it was renamed" {
 			w.m.Answer = has(ag.LoginResult{Kept: why})
-		} else if err := w.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}); err != nil {
+		} else if err := w.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if err := w.Delete(t.Context(), login("web")); err != nil {

@@ -19,8 +19,8 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	return out
 }
 
-// granted returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has applied count as
-// granted by the operator.
+// granted returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has applied
+// count as granted by the operator.
 func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	if l.Status.Rights == nil {
 		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {

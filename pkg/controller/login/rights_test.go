@@ -13,8 +13,17 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, login("web", deleting))
 	record := []ag.LoginGrant{{Database: "orders", User: true, Roles: []string{"db_datareader"}}}
-	w.m.Answer = has(ag.LoginResult{Rights: &ag.LoginRights{Complete: true, Granted: record, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}}}})
-	if s := w.pass("web").Status.Rights; !s.Known || len(s.Databases[0].Roles) != 2 || w.last().Exact || w.m.Asked[0].Login.Granted != nil {
+	w.m.Answer = has(ag.LoginResult{
+		Rights: &ag.LoginRights{
+			Complete:  true,
+			Granted:   record,
+			Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}},
+		},
+	})
+	if s := w.pass("web").Status.Rights; !s.Known ||
+		len(s.Databases[0].Roles) != 2 ||
+		w.last().Exact ||
+		w.m.Asked[0].Login.Granted != nil {
 		t.Errorf("status %+v, first task %+v", s, w.m.Asked[0].Login)
 	}
 	w.change("web", func(l *v1alpha1.SQLServerLogin) {
@@ -33,7 +42,8 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().Delete {
 		t.Errorf("at its deletion: %s", diff)
 	}
-	if got := w.events(); got != "Warning LoginDropped dropped login web on demo; user web stays" || w.read("web-password") != nil {
+	if got := w.events(); got != "Warning LoginDropped dropped login web on demo; user web stays" ||
+		w.read("web-password") != nil {
 		t.Errorf("events %q", got)
 	}
 }

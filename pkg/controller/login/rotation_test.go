@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// An application that keeps logging in with what its Secret says is refused from the change of the login until its Secret
-// has the new password, and at no other time. An operator that is killed between two steps makes that no longer than its
-// successor needs to look twice.
+// An application that keeps logging in with what its Secret says is refused from the change of the login until its
+// Secret has the new password, and at no other time. An operator that is killed between two steps makes that no longer
+// than its successor needs to look twice.
 func TestRotation_UnderLoad(t *testing.T) {
 	t.Parallel()
 	steps := []string{"web-password", "ALTER LOGIN", "status", "copies", "web-connection", "web-password", "status"}
@@ -38,7 +38,8 @@ func TestRotation_UnderLoad(t *testing.T) {
 		var done []string
 		s.did = func(what string) {
 			done = append(done, what)
-			if gap := slices.Contains(done, "ALTER LOGIN") && !slices.Contains(done, "web-connection"); logsIn() == gap {
+			if gap := slices.Contains(done, "ALTER LOGIN") &&
+				!slices.Contains(done, "web-connection"); logsIn() == gap {
 				t.Errorf("killed at moment %d: after %q the application logs in: %v", moment, done, !gap)
 			}
 		}
@@ -57,7 +58,11 @@ func TestRotation_UnderLoad(t *testing.T) {
 			}
 		}
 		own := w.read("web-password")
-		if got := w.pass("web").Status.LastRequest; got.Result != v1alpha1.RequestDone || !logsIn() || string(s.password) == first || own["password"] != string(s.password) || len(own) != 1 {
+		if got := w.pass("web").Status.LastRequest; got.Result != v1alpha1.RequestDone ||
+			!logsIn() ||
+			string(s.password) == first ||
+			own["password"] != string(s.password) ||
+			len(own) != 1 {
 			t.Errorf("killed at moment %d: %+v, the login has %q, the Secret %q", moment, got, string(s.password), own)
 		}
 		if refused > 2 {
@@ -76,16 +81,23 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
 	w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
 	l := w.pass("web")
-	if got := w.last(); got.Password != "Randomxx" || !slices.Equal(got.Earlier, []ag.Password{"Randomx"}) || !got.Asked {
+	if got := w.last(); got.Password != "Randomxx" ||
+		!slices.Equal(got.Earlier, []ag.Password{"Randomx"}) ||
+		!got.Asked {
 		t.Errorf("asked for %q after %q", string(got.Password), got.Earlier)
 	}
-	if l.Status.LastRequest.Result != v1alpha1.RequestRunning || w.read("web-connection")["password"] != "Randomx" || w.read("web-password")["password"] != "Randomx" {
+	if l.Status.LastRequest.Result != v1alpha1.RequestRunning ||
+		w.read("web-connection")["password"] != "Randomx" ||
+		w.read("web-password")["password"] != "Randomx" {
 		t.Errorf("while demo-1 has the old one: %+v", l.Status.LastRequest)
 	}
 	w.m.Answer = has(ag.LoginResult{})
 	l = w.pass("web")
 	own := w.read("web-password")
-	if l.Status.LastRequest.Result != v1alpha1.RequestDone || w.read("web-connection")["password"] != "Randomxx" || own["password"] != "Randomxx" || len(own) != 1 {
+	if l.Status.LastRequest.Result != v1alpha1.RequestDone ||
+		w.read("web-connection")["password"] != "Randomxx" ||
+		own["password"] != "Randomxx" ||
+		len(own) != 1 {
 		t.Errorf("afterwards: %+v, Secret %q", l.Status.LastRequest, own)
 	}
 
@@ -114,7 +126,11 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 	for _, x := range []struct {
 		after              time.Duration
 		password, answered string
-	}{{after: 0, password: "Randomx", answered: v1alpha1.RequestRunning}, {after: copying - time.Second, password: "Randomx", answered: v1alpha1.RequestRunning}, {after: copying, password: "Randomxx", answered: v1alpha1.RequestDone}} {
+	}{
+		{after: 0, password: "Randomx", answered: v1alpha1.RequestRunning},
+		{after: copying - time.Second, password: "Randomx", answered: v1alpha1.RequestRunning},
+		{after: copying, password: "Randomxx", answered: v1alpha1.RequestDone},
+	} {
 		clk.SetTime(now.Add(time.Hour + x.after))
 		l := w.pass("web")
 		if got := w.read("web-connection")["password"]; got != x.password || l.Status.LastRequest.Result != x.answered {
@@ -128,14 +144,18 @@ func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 	t.Parallel()
 	failed := has(ag.LoginResult{})
 	failed.State, failed.Error = ag.TaskFailed, ag.NeedPerson(ag.ReasonRoleRefused, "the cause")
-	for reason, a := range map[string]ag.TaskAnswer{"WaitingForDatabase": has(ag.LoginResult{Missing: []string{"orders"}}), "RoleRefused": failed} {
+	for reason, a := range map[string]ag.TaskAnswer{
+		"WaitingForDatabase": has(ag.LoginResult{Missing: []string{"orders"}}),
+		"RoleRefused":        failed,
+	} {
 		w := newWorld(t, login("web"))
 		w.pass("web")
 		w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
 		w.m.Answer = a
 		l := w.pass("web")
 		w.wants(l, "False", reason, "")
-		if got := w.read("web-connection")["password"]; got != "Randomxx" || l.Status.LastRequest.Result != v1alpha1.RequestDone {
+		if got := w.read("web-connection")["password"]; got != "Randomxx" ||
+			l.Status.LastRequest.Result != v1alpha1.RequestDone {
 			t.Errorf("%s: applications have %q, answered %+v", reason, got, l.Status.LastRequest)
 		}
 	}
@@ -148,14 +168,21 @@ func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 		login("foreign", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate }),
 		login("own", func(l *v1alpha1.SQLServerLogin) {
 			l.Annotations = rotate
-			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
+			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+				LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+				Key:                  "pw",
+			}
 		}),
 		login("join", func(l *v1alpha1.SQLServerLogin) {
-			l.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String()}
+			l.Annotations = map[string]string{
+				v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
+			}
 		}),
 	)
 	for name, text := range map[string]string{"own": "Secret mine", "join": "rotate"} {
-		if got := w.pass(name).Status.LastRequest; got == nil || got.Result != v1alpha1.RequestRefused || !strings.Contains(got.Message, text) {
+		if got := w.pass(name).Status.LastRequest; got == nil ||
+			got.Result != v1alpha1.RequestRefused ||
+			!strings.Contains(got.Message, text) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

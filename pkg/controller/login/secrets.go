@@ -27,8 +27,8 @@ import (
 // Keys of the Secret with the password.
 const (
 	keyPassword = "password"
-	// keyNext holds a new password that not every replica has yet. After a crash, whichever of the two passwords logs in is the
-	// current one.
+	// keyNext holds a new password that not every replica has yet. After a crash, whichever of the two passwords logs
+	// in is the current one.
 	keyNext = "next-password"
 )
 
@@ -49,8 +49,8 @@ type passwords struct {
 	from string
 	// late is true once the replicas have had the time copying to copy the login.
 	late bool
-	// own is the Secret with the password, if the operator created it. connection is the Secret that applications mount. Either
-	// may be nil.
+	// own is the Secret with the password, if the operator created it. connection is the Secret that applications
+	// mount. Either may be nil.
 	own, connection *corev1.Secret
 }
 
@@ -59,10 +59,11 @@ func (p passwords) published() bool {
 	return p.connection != nil && string(p.connection.Data[keyPassword]) == string(p.wanted)
 }
 
-// sid returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same SID on every server,
-// so its Secret must be for this one.
+// sid returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same SID on
+// every server, so its Secret must be for this one.
 func (p passwords) sid(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	if p.connection == nil || (l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
+	if p.connection == nil ||
+		(l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
 		return ""
 	}
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]
@@ -73,9 +74,13 @@ func (p passwords) waitFor(replicas []string) bool {
 	return len(replicas) > 0 && !p.published() && !p.late
 }
 
-// passwords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the condition
-// Ready for a fault that a person must fix.
-func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, request *v1alpha1.Request) (p passwords, problem *metav1.Condition, err error) {
+// passwords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the
+// condition Ready for a fault that a person must fix.
+func (r *Reconciler) passwords(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	request *v1alpha1.Request,
+) (p passwords, problem *metav1.Condition, err error) {
 	refuse := func(reason, format string, args ...any) (passwords, *metav1.Condition, error) {
 		c := declared.No(reason, fmt.Sprintf(format, args...))
 		return p, &c, nil
@@ -95,7 +100,9 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 		return p, nil, err
 	}
 	if connection != nil && !owns(l, connection) {
-		return refuse(v1alpha1.ReasonNameTaken, "Secret %s exists and does not belong to this login: delete it, or create the object again with another connection.secretName", connection.Name)
+		return refuse(v1alpha1.ReasonNameTaken,
+			"Secret %s exists and does not belong to this login: delete it, or create the object again with another "+
+				"connection.secretName", connection.Name)
 	}
 	p.connection = connection
 	if l.IsWindows() {
@@ -114,19 +121,29 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 			return p, nil, err
 		}
 		inherit := func(o *metav1.ObjectMeta) { noteOrigin(o, origin(l, connection)) }
-		if secret, err = r.keep(ctx, l, nil, name, corev1.SecretTypeOpaque, map[string][]byte{keyPassword: password}, inherit); err != nil {
+		if secret, err = r.keep(
+			ctx, l, nil, name, corev1.SecretTypeOpaque, map[string][]byte{keyPassword: password}, inherit,
+		); err != nil {
 			return p, nil, err
 		}
 	case secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority:
-		return refuse(v1alpha1.ReasonSecretRefused, "Secret %s holds a certificate authority. Name another Secret in spec.passwordSecretRef", name)
+		return refuse(v1alpha1.ReasonSecretRefused,
+			"Secret %s holds a certificate authority. Name another Secret in spec.passwordSecretRef", name)
 	case declared.IsRecoveryKey(secret.Data[key]):
-		return refuse(v1alpha1.ReasonSecretRefused, "the key %s of Secret %s holds a recovery key. Name another Secret in spec.passwordSecretRef", key, name)
+		return refuse(v1alpha1.ReasonSecretRefused,
+			"the key %s of Secret %s holds a recovery key. Name another Secret in spec.passwordSecretRef", key, name)
 	case key == v1alpha1.MasterKeyPasswordKey && secret.Labels[v1alpha1.LabelUsable] != "":
-		return refuse(v1alpha1.ReasonSecretRefused, "the key %s of Secret %s holds the password of a master key. Name another Secret in spec.passwordSecretRef", key, name)
+		return refuse(v1alpha1.ReasonSecretRefused,
+			"the key %s of Secret %s holds the password of a master key. Name another Secret in spec.passwordSecretRef",
+			key, name)
 	case !ours && ofOperator(l, secret, key):
-		return refuse(v1alpha1.ReasonSecretRefused, "the operator has created Secret %s, and its key %s is not the password of this login. Name a Secret of your own in spec.passwordSecretRef", name, key)
+		return refuse(v1alpha1.ReasonSecretRefused,
+			"the operator has created Secret %s, and its key %s is not the password of this login. "+
+				"Name a Secret of your own in spec.passwordSecretRef", name, key)
 	case ours && !owns(l, secret):
-		return refuse(v1alpha1.ReasonNameTaken, "Secret %s exists and does not belong to this login: name it in spec.passwordSecretRef if it has the password, or delete it", name)
+		return refuse(v1alpha1.ReasonNameTaken,
+			"Secret %s exists and does not belong to this login: name it in spec.passwordSecretRef if it has the "+
+				"password, or delete it", name)
 	}
 	p.from = origin(l, secret)
 	if why := unsharable(l, secret); why != "" {
@@ -134,7 +151,8 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	}
 	password := textfile.SharedPassword(secret.Data[key])
 	if len(password) == 0 {
-		return refuse(v1alpha1.ReasonSecretKeyMissing, "Secret %s has no key %s with the password of login %s", name, key, l.LoginName())
+		return refuse(v1alpha1.ReasonSecretKeyMissing, "Secret %s has no key %s with the password of login %s",
+			name, key, l.LoginName())
 	}
 	p.flaw = passwordflaw.InSecret(l.Namespace, name, key, secret.Data[key])
 	if !isText(password) {
@@ -155,15 +173,17 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	}
 	if connection != nil {
 		// The login may still have the password that applications use now.
-		if used := ag.Password(connection.Data[keyPassword]); used != "" && used != p.wanted && !slices.Contains(p.earlier, used) {
+		if used := ag.Password(connection.Data[keyPassword]); used != "" &&
+			used != p.wanted &&
+			!slices.Contains(p.earlier, used) {
 			p.earlier = append(p.earlier, used)
 		}
 	}
 	return p, nil, nil
 }
 
-// secretsAgree reports whether the cache has both Secrets of a login with the same password, and no rotation is in progress. It is
-// false for a password in a user's Secret, which the cache does not have.
+// secretsAgree reports whether the cache has both Secrets of a login with the same password, and no rotation is in
+// progress. It is false for a password in a user's Secret, which the cache does not have.
 func (r *Reconciler) secretsAgree(ctx context.Context, l *v1alpha1.SQLServerLogin) bool {
 	name, key, ours := l.PasswordSecret()
 	var own, connection corev1.Secret
@@ -173,8 +193,8 @@ func (r *Reconciler) secretsAgree(ctx context.Context, l *v1alpha1.SQLServerLogi
 		len(own.Data[keyNext]) == 0 && bytes.Equal(own.Data[key], connection.Data[keyPassword])
 }
 
-// firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret was lost
-// and gets that password back. Otherwise the password is random.
+// firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret
+// was lost and gets that password back. Otherwise the password is random.
 func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	if connection != nil && len(connection.Data[keyPassword]) > 0 {
 		return connection.Data[keyPassword], nil
@@ -183,9 +203,14 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	return []byte(fresh), err
 }
 
-// begin stores the new password for a rotate request in the Secret, once for each request, before any server gets it. It stores
-// none until the object has a login.
-func (r *Reconciler) begin(ctx context.Context, l *v1alpha1.SQLServerLogin, secret *corev1.Secret, request *v1alpha1.Request) (*corev1.Secret, error) {
+// begin stores the new password for a rotate request in the Secret, once for each request, before any server gets it.
+// It stores none until the object has a login.
+func (r *Reconciler) begin(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	secret *corev1.Secret,
+	request *v1alpha1.Request,
+) (*corev1.Secret, error) {
 	data := maps.Clone(secret.Data)
 	next := secret.DeepCopy()
 	if request != nil && l.Status.SID != "" && !rotated(secret, request) {
@@ -204,16 +229,25 @@ func rotated(secret *corev1.Secret, request *v1alpha1.Request) bool {
 	return secret != nil && secret.Annotations[v1alpha1.AnnotationRotation] == request.ID
 }
 
-// publish writes the password and the connection details to the connection Secret. After a rotation, it then makes the new
-// password the current one in the password Secret.
-func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords, o *outcome) error {
+// publish writes the password and the connection details to the connection Secret. After a rotation, it then makes the
+// new password the current one in the password Secret.
+func (r *Reconciler) publish(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	s declared.Server,
+	p passwords,
+	o *outcome,
+) error {
 	ca := &corev1.ConfigMap{}
 	name := v1alpha1.CAConfigMapName(s.Key.Name)
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, ca); client.IgnoreNotFound(err) != nil {
+	if err := r.Live.Get(
+		ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, ca,
+	); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
 	if ca.Data[connstr.FileCA] == "" {
-		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, "the certificate authority of "+s.Key.Name+" does not exist yet")
+		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			"the certificate authority of "+s.Key.Name+" does not exist yet")
 		o.again = declared.AfterFailure
 		return nil
 	}
@@ -258,8 +292,8 @@ func (r *Reconciler) settle(ctx context.Context, secret *corev1.Secret, password
 	return err
 }
 
-// secret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It returns nil if there
-// is none.
+// secret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It
+// returns nil if there is none.
 func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, secret)
@@ -274,18 +308,35 @@ func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, nam
 
 // owns reports whether the operator created the Secret for this object, or for an earlier one of the same name.
 func owns(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
-	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && secret.Annotations[v1alpha1.AnnotationLogin] == l.Name
+	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
+		secret.Annotations[v1alpha1.AnnotationLogin] == l.Name
 }
 
 // keep creates a Secret, or updates have if it is not nil. describe adds to its metadata.
-func (r *Reconciler) keep(ctx context.Context, l *v1alpha1.SQLServerLogin, have *corev1.Secret, name string, kind corev1.SecretType, data map[string][]byte, describe func(*metav1.ObjectMeta)) (*corev1.Secret, error) {
+func (r *Reconciler) keep(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	have *corev1.Secret,
+	name string,
+	kind corev1.SecretType,
+	data map[string][]byte,
+	describe func(*metav1.ObjectMeta),
+) (*corev1.Secret, error) {
 	secret := have.DeepCopy()
 	if have == nil {
-		secret = &corev1.Secret{Type: kind, Data: data, ObjectMeta: metav1.ObjectMeta{
-			Namespace: l.Namespace, Name: name,
-			Labels:      map[string]string{v1alpha1.LabelName: v1alpha1.AppName, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
-			Annotations: map[string]string{v1alpha1.AnnotationLogin: l.Name},
-		}}
+		secret = &corev1.Secret{
+			Type: kind,
+			Data: data,
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: l.Namespace,
+				Name:      name,
+				Labels: map[string]string{
+					v1alpha1.LabelName:      v1alpha1.AppName,
+					v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+				},
+				Annotations: map[string]string{v1alpha1.AnnotationLogin: l.Name},
+			},
+		}
 	}
 	describe(&secret.ObjectMeta)
 	if have != nil {
@@ -299,21 +350,30 @@ func (r *Reconciler) keep(ctx context.Context, l *v1alpha1.SQLServerLogin, have 
 }
 
 // change patches a Secret if anything differs. The patch is conditional on the resourceVersion that was read.
-func (r *Reconciler) change(ctx context.Context, have, next *corev1.Secret, data map[string][]byte) (*corev1.Secret, error) {
+func (r *Reconciler) change(
+	ctx context.Context,
+	have, next *corev1.Secret,
+	data map[string][]byte,
+) (*corev1.Secret, error) {
 	next.Data = data
 	desired.KeepFromPruning(&next.ObjectMeta)
 	if equality.Semantic.DeepEqual(have, next) {
 		return have, nil
 	}
-	err := r.Patch(ctx, next, client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}), client.FieldOwner(declared.FieldOwner))
+	err := r.Patch(
+		ctx,
+		next,
+		client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(declared.FieldOwner),
+	)
 	if err != nil {
 		return nil, fmt.Errorf("change Secret %s: %w", have.Name, err)
 	}
 	return next, nil
 }
 
-// forget deletes the Secrets that the operator created for a login. They have no owner reference, because Kubernetes could then
-// delete them while the object is still waiting for its login to be dropped.
+// forget deletes the Secrets that the operator created for a login. They have no owner reference, because Kubernetes
+// could then delete them while the object is still waiting for its login to be dropped.
 func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
 	password, _, _ := l.PasswordSecret()
 	for _, name := range []string{l.ConnectionSecretName(), password} {

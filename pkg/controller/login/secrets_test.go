@@ -20,7 +20,10 @@ func TestReconcile_FollowsTheUsersSecret(t *testing.T) {
 	t.Parallel()
 	mine := secret("mine", map[string]string{"pw": "First;Passw0rd\n"})
 	w := newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
+		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+			LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+			Key:                  "pw",
+		}
 	}))
 	w.wants(w.pass("web"), "False", "SecretMissing", "mine")
 	if err := w.Create(t.Context(), secret("mine", nil)); err != nil {
@@ -38,8 +41,10 @@ func TestReconcile_FollowsTheUsersSecret(t *testing.T) {
 		}
 	}
 	first := slices.IndexFunc(w.m.Asked, func(a ag.Task) bool { return a.Login.Password == "Second;Passw0rd" })
-	if got := w.m.Asked[first].Login.Earlier; !slices.Equal(got, []ag.Password{"First;Passw0rd"}) || w.m.Asked[first].ID == w.m.Asked[0].ID {
-		t.Errorf("the manager cannot know that the login is the application's: %d earlier ones, ID %s", len(got), w.m.Asked[first].ID)
+	if got := w.m.Asked[first].Login.Earlier; !slices.Equal(got, []ag.Password{"First;Passw0rd"}) ||
+		w.m.Asked[first].ID == w.m.Asked[0].ID {
+		t.Errorf("the manager cannot know that the login is the application's: %d earlier ones, ID %s",
+			len(got), w.m.Asked[first].ID)
 	}
 	if w.read("web-password") != nil || len(w.read("mine")) != 1 {
 		t.Error("a Secret was made or changed beside the user's")
@@ -55,7 +60,9 @@ func TestReconcile_ALostPasswordSecretChangesNoPassword(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.wants(w.pass("web"), "True", "AsExpected", "")
-	if got := w.last().Password; got != "Randomx" || w.read("web-password")["password"] != "Randomx" || w.read("web-connection")["password"] != "Randomx" {
+	if got := w.last().Password; got != "Randomx" ||
+		w.read("web-password")["password"] != "Randomx" ||
+		w.read("web-connection")["password"] != "Randomx" {
 		t.Errorf("the login gets %q, the Secret has %q", string(got), w.read("web-password"))
 	}
 }
@@ -65,9 +72,16 @@ func TestReconcile_APasswordIsCorrectedBeforeItsFirstUse(t *testing.T) {
 	t.Parallel()
 	mine := secret("mine", map[string]string{"pw": "Frist;Passw0rd"})
 	w := newWorld(t, mine, login("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
+		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+			LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+			Key:                  "pw",
+		}
 	}))
-	s := &server{killable: killable{dies: func(string) bool { return false }}, lags: func() bool { return false }, missing: []string{"orders"}}
+	s := &server{
+		killable: killable{dies: func(string) bool { return false }},
+		lags:     func() bool { return false },
+		missing:  []string{"orders"},
+	}
 	w.Tasks = s
 	w.wants(w.pass("web"), "False", "WaitingForDatabase", "orders")
 	change := func(password string) {
@@ -98,12 +112,20 @@ func TestReconcile_SecretsOfOthersStay(t *testing.T) {
 	t.Parallel()
 	theirs := map[string]string{"password": "x"}
 	w := newWorld(t, login("web"), login("shop"), secret("web-connection", theirs), secret("shop-password", theirs),
-		login("second", func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.SecretName = "first-connection" }), login("first"))
+		login("second", func(l *v1alpha1.SQLServerLogin) {
+			l.Spec.Connection.SecretName = "first-connection"
+		}), login("first"))
 	w.pass("first")
-	for name, taken := range map[string]string{"web": "web-connection", "shop": "shop-password", "second": "first-connection"} {
+	for name, taken := range map[string]string{
+		"web":    "web-connection",
+		"shop":   "shop-password",
+		"second": "first-connection",
+	} {
 		w.wants(w.pass(name), "False", "NameTaken", taken)
 	}
-	if w.read("web-connection")["password"] != "x" || w.read("shop-password")["password"] != "x" || w.read("first-connection")["username"] != "first" {
+	if w.read("web-connection")["password"] != "x" ||
+		w.read("shop-password")["password"] != "x" ||
+		w.read("first-connection")["username"] != "first" {
 		t.Error("a Secret was overwritten")
 	}
 }
@@ -128,7 +150,8 @@ func TestReconcile_ObjectsThatGitPrunesAndAppliesAgain(t *testing.T) {
 	}
 }
 
-// The login and its Secrets outlived an object with the policy Retain. The next one is deleted before it has seen the login.
+// The login and its Secrets outlived an object with the policy Retain. The next one is deleted before it
+// has seen the login.
 func TestReconcile_AnObjectThatNeverHadTheLoginLeavesItsSecrets(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, login("web"))
@@ -157,7 +180,14 @@ func TestReconcile_AnObjectThatNeverHadTheLoginLeavesItsSecrets(t *testing.T) {
 func TestReconcile_OnlyDeletionPolicyDeleteDropsALogin(t *testing.T) {
 	t.Parallel()
 	remove := func(l *v1alpha1.SQLServerLogin) { l.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
-	w := newWorld(t, login("web", remove), login("saved", remove), login("shared", remove), login("zz", func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "Shared" }), login("foreign", remove))
+	w := newWorld(
+		t,
+		login("web", remove),
+		login("saved", remove),
+		login("shared", remove),
+		login("zz", func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "Shared" }),
+		login("foreign", remove),
+	)
 	w.wants(w.pass("zz"), "False", "Conflict", "shared")
 	for _, name := range []string{"web", "saved", "shared", "foreign"} {
 		if name == "foreign" {
@@ -176,12 +206,15 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsALogin(t *testing.T) {
 		n := 0
 		for _, suffix := range []string{"-password", "-connection"} {
 			s := &corev1.Secret{}
-			if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: name + suffix}, s); client.IgnoreNotFound(err) != nil {
+			if err := w.Get(
+				t.Context(), types.NamespacedName{Namespace: "data", Name: name + suffix}, s,
+			); client.IgnoreNotFound(err) != nil {
 				t.Fatal(err)
 			} else if err == nil {
 				n++
 			}
-			// Kubernetes deletes what has an owner before the owner is gone (kubectl delete --cascade=foreground, Argo CD).
+			// Kubernetes deletes what has an owner before the owner is gone (kubectl delete
+			// --cascade=foreground, Argo CD).
 			if len(s.OwnerReferences) > 0 {
 				t.Errorf("%s belongs to %+v", s.Name, s.OwnerReferences)
 			}
@@ -215,10 +248,15 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsALogin(t *testing.T) {
 func TestReconcile_TheSecretCanBeTheEnvironment(t *testing.T) {
 	t.Parallel()
 	odd := "o]r'd;e\"r $(s) 😀"
-	w := newWorld(t, secret("mine", map[string]string{"pw": printable(), "latin1": "Passw\xf6rd1", "nul": "Passw0rd\x00"}), login("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
-		l.Spec.Name, l.Spec.Databases[0].Name = odd, odd
-	}))
+	w := newWorld(t,
+		secret("mine", map[string]string{"pw": printable(), "latin1": "Passw\xf6rd1", "nul": "Passw0rd\x00"}),
+		login("web", func(l *v1alpha1.SQLServerLogin) {
+			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+				LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+				Key:                  "pw",
+			}
+			l.Spec.Name, l.Spec.Databases[0].Name = odd, odd
+		}))
 	w.wants(w.pass("web"), "True", "InvisibleCharacter", "begins with a space")
 	all := w.read("web-connection")
 	if all["password"] != printable() || all["username"] != odd || all["database"] != odd {
@@ -259,16 +297,21 @@ func TestReconcile_NamesInvisibleEndsOfAPasswordAndKeepsThem(t *testing.T) {
 		"\tPassw0rd;\u200b": "begins with an invisible character and ends with an invisible character",
 		"Pass w0rd;ä":       "",
 	} {
-		w := newWorld(t, secret("mine", map[string]string{"pw": password + "\r\n"}), login("web", func(l *v1alpha1.SQLServerLogin) {
-			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
-		}))
+		w := newWorld(t, secret("mine", map[string]string{"pw": password + "\r\n"}),
+			login("web", func(l *v1alpha1.SQLServerLogin) {
+				l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+					LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+					Key:                  "pw",
+				}
+			}))
 		l := w.pass("web")
 		reason := "InvisibleCharacter"
 		if want == "" {
 			reason = "AsExpected"
 		}
 		w.wants(l, "True", reason, want)
-		if message := current(l).Message; strings.Contains(message, "password") != (want != "") || string(w.last().Password) != password {
+		if message := current(l).Message; strings.Contains(message, "password") != (want != "") ||
+			string(w.last().Password) != password {
 			t.Errorf("%q became %q: %s", password, string(w.last().Password), message)
 		}
 	}

@@ -42,7 +42,10 @@ func TestReconcile_ANewOperatorPostponesALoginOnlyIfItsSecretsAgree(t *testing.T
 			t.Parallel()
 			l := login("app")
 			if c.usersSecret {
-				l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
+				l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+					LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+					Key:                  "pw",
+				}
 			}
 			w := newWorld(t, l, secret("mine", map[string]string{"pw": "Us3rs-password"}))
 			w.wants(w.pass("app"), "True", v1alpha1.ReasonAsExpected, "")

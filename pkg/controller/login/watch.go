@@ -17,8 +17,9 @@ import (
 // pollEvery is the interval between checks of the users' Secrets. It leaves time to set a new password within a minute.
 const pollEvery = 50 * time.Second
 
-// secretWatch notices changes of the Secrets that passwordSecretRef names. The cache does not hold those, because the operator
-// watches only its own Secrets. A check reads one Secret's metadata, whereas a pass makes the instance manager log in.
+// secretWatch notices changes of the Secrets that passwordSecretRef names. The cache does not hold those,
+// because the operator watches only its own Secrets. A check reads one Secret's metadata, whereas a pass
+// makes the instance manager log in.
 type secretWatch struct {
 	mu   sync.Mutex
 	seen map[client.ObjectKey]seenSecret // by login

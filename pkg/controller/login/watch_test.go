@@ -15,16 +15,24 @@ import (
 )
 
 func withOwnSecret(l *v1alpha1.SQLServerLogin) {
-	l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "password"}
+	l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: "mine"},
+		Key:                  "password",
+	}
 }
 
 // resting runs a test in virtual time, when the login web has been ready for ten seconds. wait lets time pass.
-func resting(t *testing.T, l *v1alpha1.SQLServerLogin, test func(w *world, cost *declaredtest.Meter, wait func(time.Duration))) {
+func resting(
+	t *testing.T,
+	l *v1alpha1.SQLServerLogin,
+	test func(w *world, cost *declaredtest.Meter, wait func(time.Duration)),
+) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, l, login("other"), secret("mine", map[string]string{"password": "First-1234"}))
 		cost := &declaredtest.Meter{}
-		w.Client, w.Live, w.Tasks = cost.Cached(w.Client), cost.Live(w.Client), &declaredtest.Checker{Manager: w.m, Cost: cost}
+		w.Client, w.Live, w.Tasks = cost.Cached(w.Client), cost.Live(w.Client),
+			&declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w, "web")
 		go w.secrets.run(t.Context(), w.Live, wake)
 		wait(10 * time.Second)
@@ -40,7 +48,10 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		want  declaredtest.Cost
 	}{
 		"a password of the operator": {login: login("web"), want: declaredtest.Cost{Checks: 6, Reads: 30}},
-		"a Secret of the user":       {login: login("web", withOwnSecret), want: declaredtest.Cost{Checks: 6, Reads: 30, MetadataReads: 72}},
+		"a Secret of the user": {
+			login: login("web", withOwnSecret),
+			want:  declaredtest.Cost{Checks: 6, Reads: 30, MetadataReads: 72},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			resting(t, c.login, func(w *world, cost *declaredtest.Meter, wait func(time.Duration)) {
@@ -62,7 +73,8 @@ func TestRest_AUsersSecretIsFollowedWithinAMinute(t *testing.T) {
 		}
 		wait(time.Minute)
 		l := login("web", withOwnSecret)
-		if got := w.read(l.ConnectionSecretName())["password"]; w.last().Password != "Second-1234" || got != "Second-1234" {
+		if got := w.read(l.ConnectionSecretName())["password"]; w.last().Password != "Second-1234" ||
+			got != "Second-1234" {
 			w.t.Error("the server or the connection Secret has the old password")
 		}
 		if err := w.Delete(w.t.Context(), mine); err != nil {

@@ -21,7 +21,9 @@ func (w *world) joinDomain() {
 	w.t.Helper()
 	s, err := declared.FindServer(w.t.Context(), w, client.ObjectKey{Namespace: "data", Name: "demo"})
 	if err == nil {
-		s.ServerSpec().ActiveDirectory = &v1alpha1.ActiveDirectorySpec{KeytabSecretRef: v1alpha1.SecretKeyRef{Name: "keytab", Key: "file"}}
+		s.ServerSpec().ActiveDirectory = &v1alpha1.ActiveDirectorySpec{
+			KeytabSecretRef: v1alpha1.SecretKeyRef{Name: "keytab", Key: "file"},
+		}
 		err = w.Update(w.t.Context(), s.Object())
 	}
 	if err != nil {
@@ -35,14 +37,21 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 	w.wants(w.pass("ann"), metav1.ConditionFalse, v1alpha1.ReasonLoginRefused, "Set spec.activeDirectory of demo")
 	w.joinDomain()
 	w.m.Answer = has(ag.LoginResult{LookedUp: true, Rights: &ag.LoginRights{}})
-	if l := w.pass("ann"); l.Status.SID != sid || l.Status.AppliedGeneration != 0 || len(l.Status.Rights.Granted) > 0 || w.read("ann-connection") != nil {
+	if l := w.pass("ann"); l.Status.SID != sid ||
+		l.Status.AppliedGeneration != 0 ||
+		len(l.Status.Rights.Granted) > 0 ||
+		w.read("ann-connection") != nil {
 		t.Fatalf("%+v", l.Status)
 	}
 	first := w.m.Asked[0]
 	asked := len(w.m.Asked)
 	w.m.Answer = has(ag.LoginResult{})
 	w.wants(w.pass("ann"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "can be used")
-	if task := w.m.Asked[asked]; task.Kind != ag.TaskWindowsLogin || task.ID == first.ID || task.Login.SID != sid || !task.Login.Unused || task.Login.Password != "" {
+	if task := w.m.Asked[asked]; task.Kind != ag.TaskWindowsLogin ||
+		task.ID == first.ID ||
+		task.Login.SID != sid ||
+		!task.Login.Unused ||
+		task.Login.Password != "" {
 		t.Errorf("%+v", task.Login)
 	}
 	connection := w.read("ann-connection")
@@ -50,7 +59,11 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 		t.Error("it has a password")
 	}
 	for key, want := range map[string]string{
-		"uri": "authenticator=krb5", "dotnet": ";Integrated Security=True", "odbc": ";Trusted_Connection=yes", "jdbc-url": ";integratedSecurity=true", "python": "://demo",
+		"uri":      "authenticator=krb5",
+		"dotnet":   ";Integrated Security=True",
+		"odbc":     ";Trusted_Connection=yes",
+		"jdbc-url": ";integratedSecurity=true",
+		"python":   "://demo",
 	} {
 		if got := connection[key]; !strings.Contains(got, want) || strings.Contains(got, "CORP") {
 			t.Errorf("%s: %s", key, got)
@@ -67,7 +80,11 @@ func TestWindows_AConnectionSecretProvesALoginOnlyOnItsServer(t *testing.T) {
 	for server, want := range map[string]string{"demo": sid, "other": ""} {
 		left := secret("ann-connection", nil)
 		left.Labels = map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
-		left.Annotations = map[string]string{v1alpha1.AnnotationLogin: "ann", v1alpha1.AnnotationLoginSID: sid, v1alpha1.AnnotationLoginServer: server}
+		left.Annotations = map[string]string{
+			v1alpha1.AnnotationLogin:       "ann",
+			v1alpha1.AnnotationLoginSID:    sid,
+			v1alpha1.AnnotationLoginServer: server,
+		}
 		w := newWorld(t, login("ann", windows), left)
 		w.joinDomain()
 		if w.pass("ann"); w.m.Asked[0].Login.EarlierSID != want {

@@ -16,7 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// addedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the spec. If not, it records why.
+// addedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the
+// spec. If not, it records why.
 func (s *Runner) addedVolumesUsable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
 	for _, v := range sc.Server.Volumes(old.Name) {
 		name := v.Kind.ClaimName(old.Name)
@@ -29,14 +30,16 @@ func (s *Runner) addedVolumesUsable(ctx context.Context, sc *scope.Scope, old *c
 		}
 		if why != "" {
 			refusePods(sc, v1alpha1.ReasonVolumePending, fmt.Sprintf(
-				"PVC %s cannot get a volume, so the running pods stay: %s. Correct that, or remove spec.storage.volumes.%s", name, why, v.Kind))
+				"PVC %s cannot get a volume, so the running pods stay: %s. "+
+					"Correct that, or remove spec.storage.volumes.%s", name, why, v.Kind))
 			return false, nil
 		}
 	}
 	return true, nil
 }
 
-// unprovisionable returns why a PVC, which may be nil, will not get a volume, or "". Most PVCs are bound only when a pod uses them.
+// unprovisionable returns why a PVC, which may be nil, will not get a volume, or "". Most PVCs are bound
+// only when a pod uses them.
 func (s *Runner) unprovisionable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
 	if claim == nil {
 		return "it could not be created", nil

@@ -15,7 +15,8 @@ import (
 // configKey is the key of the instance manager's configuration file in the ConfigMap.
 const configKey = "instance.json"
 
-// phaseConfiguration applies the pods' ServiceAccount, its Role and RoleBinding, and the instance manager's configuration file.
+// phaseConfiguration applies the pods' ServiceAccount, its Role and RoleBinding, and the instance
+// manager's configuration file.
 func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	objects := []client.Object{sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding()}
 	if sc.Config != "" {
@@ -24,8 +25,8 @@ func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 	return s.applyAll(ctx, sc, objects)
 }
 
-// phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay unchanged
-// until the group is resumed and phaseConfiguration writes the whole file.
+// phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay
+// unchanged until the group is resumed and phaseConfiguration writes the whole file.
 func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	if !sc.Paused || (!sc.Server.External() && !sc.Server.Spec.Encrypts()) {
 		return nil

@@ -15,7 +15,8 @@ var tagBefore2022 = regexp.MustCompile(`:(2017|2019)-[^/]*$`)
 // cannotContain returns why the image has no contained groups, or "".
 func cannotContain(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if tag := tagBefore2022.FindStringSubmatch(g.Spec.Image); tag != nil && g.Spec.Contained {
-		return "spec.image is SQL Server " + tag[1] + ", and a contained group needs SQL Server 2022 or later. Change spec.image"
+		return "spec.image is SQL Server " + tag[1] +
+			", and a contained group needs SQL Server 2022 or later. Change spec.image"
 	}
 	return ""
 }
@@ -24,8 +25,13 @@ func cannotContain(g *v1alpha1.SQLServerAvailabilityGroup) string {
 func checkContained(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	for _, d := range g.Spec.Databases {
 		if ag.Contained(g.Contained()).System(d.Name) {
-			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-				"spec.databases lists %s, a system database that the contained group has by itself. Remove the entry", d.Name)})
+			sc.AddProblem(scope.Problem{
+				Reason: v1alpha1.ReasonInvalidSpec,
+				Message: fmt.Sprintf(
+					"spec.databases lists %s, a system database that the contained group has by itself. "+
+						"Remove the entry",
+					d.Name),
+			})
 		}
 	}
 }

@@ -15,7 +15,11 @@ func TestAContainedGroupIsRefusedWhatItCannotHave(t *testing.T) {
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "shop_msdb"}}
 	for _, contained := range []bool{true, false} {
 		g.Spec.Contained = contained
-		for image, old := range map[string]bool{"mssql/server:2019-latest": true, "mssql/server:2022-CU20-ubuntu-22.04": false, "host:2019-a/server": false} {
+		for image, old := range map[string]bool{
+			"mssql/server:2019-latest":            true,
+			"mssql/server:2022-CU20-ubuntu-22.04": false,
+			"host:2019-a/server":                  false,
+		} {
 			g.Spec.Image = image
 			if (impossible(g) != "") != (old && contained) {
 				t.Errorf("contained %v, %s: %q", contained, image, impossible(g))

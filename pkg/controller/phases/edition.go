@@ -14,13 +14,16 @@ import (
 func insteadOfGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	edition := string(g.Spec.Edition)
 	image := g.Spec.Image
-	return "Create it with edition Enterprise, EnterpriseCore or Developer. Or delete it, and create an instance that moves to another node when its own is lost: " +
-		advice.For(g.Namespace, g.Name).CreateMoving(edition, image) + "\nAgainst the loss of its disk, turn on its backups and add a standby: " +
-		advice.For(g.Namespace, advice.StandbyName(g.Name)).CreateStandby(edition, image, g.Name, v1alpha1.RecoverySecretName(g.Name))
+	return "Create it with edition Enterprise, EnterpriseCore or Developer. " +
+		"Or delete it, and create an instance that moves to another node when its own is lost: " +
+		advice.For(g.Namespace, g.Name).CreateMoving(edition, image) +
+		"\nAgainst the loss of its disk, turn on its backups and add a standby: " +
+		advice.For(g.Namespace,
+			advice.StandbyName(g.Name)).CreateStandby(edition, image, g.Name, v1alpha1.RecoverySecretName(g.Name))
 }
 
-// longestGroupName is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name, builds of
-// 2022 before CU23 fail with an assertion instead of an error.
+// longestGroupName is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name,
+// builds of 2022 before CU23 fail with an assertion instead of an error.
 const longestGroupName = 64
 
 // impossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
@@ -29,13 +32,14 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		return e.WhyNoGroups() + ". " + insteadOfGroup(g)
 	}
 	if n := len(g.TSQLName()); n > longestGroupName {
-		return fmt.Sprintf("agName has %d characters, and SQL Server allows %d. Create the group with a shorter name", n, longestGroupName)
+		return fmt.Sprintf("agName has %d characters, and SQL Server allows %d. Create the group with a shorter name",
+			n, longestGroupName)
 	}
 	return cannotContain(g)
 }
 
-// checkPossible refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an earlier
-// resource of the same name, is not refused.
+// checkPossible refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an
+// earlier resource of the same name, is not refused.
 func (s *Runner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
 	why := impossible(g)
 	if why == "" || g.Status.InitializationComplete {

@@ -17,7 +17,9 @@ import (
 
 func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 	t.Parallel()
-	volume := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: desired.DataClaimName("shop-1"), Namespace: "sales"}}
+	volume := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Name: desired.DataClaimName("shop-1"), Namespace: "sales"},
+	}
 	for name, c := range map[string]struct {
 		edition v1alpha1.Edition
 		agName  string
@@ -25,16 +27,67 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		there   []client.Object
 		want    string
 	}{
-		"Standard":                   {edition: "Standard", agName: "", made: false, there: nil, want: "Standard supports only basic availability groups: two replicas, one database, no readable secondary, no automatic failover without data loss"},
-		"its edition for developers": {edition: "StandardDeveloper", agName: "", made: false, there: nil, want: "supports only basic availability groups"},
-		"the moving instance":        {edition: "Standard", agName: "", made: false, there: nil, want: "kubectl mssql create instance shop -n sales --accept-eula --edition Standard --image sql:22 --move-on-node-loss\n"},
-		"its standby":                {edition: "Standard", agName: "", made: false, there: nil, want: "create instance shop-dr -n sales --accept-eula --edition Standard --image sql:22 --restore-follow --restore-server shop "},
-		"Express":                    {edition: "Express", agName: "", made: false, there: nil, want: "Express does not support"},
-		"Developer":                  {edition: "Developer", agName: "", made: false, there: nil, want: ""},
-		"a name of 64 characters":    {edition: "Developer", agName: strings.Repeat("g", 64), made: false, there: nil, want: ""},
-		"a name of 65 characters":    {edition: "Developer", agName: strings.Repeat("g", 65), made: false, there: nil, want: "agName has 65 characters, and SQL Server allows 64"},
-		"a group that exists":        {edition: "Standard", agName: "", made: true, there: nil, want: ""},
-		"a group whose resource was created again": {edition: "Standard", agName: "", made: false, there: []client.Object{volume}, want: ""},
+		"Standard": {
+			edition: "Standard",
+			agName:  "",
+			made:    false,
+			there:   nil,
+			want: "Standard supports only basic availability groups: two replicas, one database, " +
+				"no readable secondary, no automatic failover without data loss",
+		},
+		"its edition for developers": {
+			edition: "StandardDeveloper",
+			agName:  "",
+			made:    false,
+			there:   nil,
+			want:    "supports only basic availability groups",
+		},
+		"the moving instance": {
+			edition: "Standard",
+			agName:  "",
+			made:    false,
+			there:   nil,
+			want: "kubectl mssql create instance shop -n sales --accept-eula --edition Standard --image sql:22 " +
+				"--move-on-node-loss\n",
+		},
+		"its standby": {
+			edition: "Standard",
+			agName:  "",
+			made:    false,
+			there:   nil,
+			want: "create instance shop-dr -n sales --accept-eula --edition Standard --image sql:22 " +
+				"--restore-follow --restore-server shop ",
+		},
+		"Express": {
+			edition: "Express",
+			agName:  "",
+			made:    false,
+			there:   nil,
+			want:    "Express does not support",
+		},
+		"Developer": {edition: "Developer", agName: "", made: false, there: nil, want: ""},
+		"a name of 64 characters": {
+			edition: "Developer",
+			agName:  strings.Repeat("g", 64),
+			made:    false,
+			there:   nil,
+			want:    "",
+		},
+		"a name of 65 characters": {
+			edition: "Developer",
+			agName:  strings.Repeat("g", 65),
+			made:    false,
+			there:   nil,
+			want:    "agName has 65 characters, and SQL Server allows 64",
+		},
+		"a group that exists": {edition: "Standard", agName: "", made: true, there: nil, want: ""},
+		"a group whose resource was created again": {
+			edition: "Standard",
+			agName:  "",
+			made:    false,
+			there:   []client.Object{volume},
+			want:    "",
+		},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 		g.Spec.Edition = c.edition
@@ -48,7 +101,8 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 			t.Fatal(err)
 		}
 		message := scope.ProblemText(sc.Problems)
-		if sc.Fatal != (c.want != "") || (c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want)) {
+		if sc.Fatal != (c.want != "") ||
+			(c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want)) {
 			t.Errorf("%s: refused %v, %s", name, sc.Fatal, message)
 		}
 	}

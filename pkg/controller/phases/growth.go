@@ -12,9 +12,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// expand raises the request of a PVC to size. An automatic expansion, which is one beyond the size in the spec, pauses after a
-// refusal. It also fails with a conflict if claim is out of date, because it could then lower a request that was just raised.
-func (s *Runner) expand(ctx context.Context, sc *scope.Scope, v v1alpha1.Volume, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
+// expand raises the request of a PVC to size. An automatic expansion, which is one beyond the size in the
+// spec, pauses after a refusal. It also fails with a conflict if claim is out of date, because it could
+// then lower a request that was just raised.
+func (s *Runner) expand(
+	ctx context.Context,
+	sc *scope.Scope,
+	v v1alpha1.Volume,
+	claim *corev1.PersistentVolumeClaim,
+	size resource.Quantity,
+) error {
 	if size.Cmp(v.Size) <= 0 {
 		return s.resize(ctx, claim, size)
 	}

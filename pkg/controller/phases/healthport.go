@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// keepHealthPort keeps the healthCheckNodePort that a Service has, and reports a spec that asks for another one. Kubernetes does
-// not let it change, and would reject every other change of the Service with it.
+// keepHealthPort keeps the healthCheckNodePort that a Service has, and reports a spec that asks for another one.
+// Kubernetes does not let it change, and would reject every other change of the Service with it.
 func (s *Runner) keepHealthPort(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	want := svc.Spec.HealthCheckNodePort
 	if want == 0 {
@@ -24,9 +24,13 @@ func (s *Runner) keepHealthPort(ctx context.Context, sc *scope.Scope, svc *corev
 	}
 	if has := live.Spec.HealthCheckNodePort; has != 0 && has != want {
 		svc.Spec.HealthCheckNodePort = has
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-			"Service %s keeps healthCheckNodePort %d, because Kubernetes does not let it change to %d. Put %[2]d into the spec, or set externalTrafficPolicy to Cluster and then to Local again",
-			svc.Name, has, want)})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf(
+				"Service %s keeps healthCheckNodePort %d, because Kubernetes does not let it change to %d. "+
+					"Put %[2]d into the spec, or set externalTrafficPolicy to Cluster and then to Local again",
+				svc.Name, has, want),
+		})
 	}
 	return nil
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// phaseImage decides which image new pods get. The probe pod exists from a change of spec.image until the status has recorded
-// the result, so a new process finds the result in one of the two.
+// phaseImage decides which image new pods get. The probe pod exists from a change of spec.image until the status has
+// recorded the result, so a new process finds the result in one of the two.
 func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	facts := s.imageFacts(ctx, sc)
 	verdict := images.Check(facts)
@@ -44,10 +44,15 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	r := sc.Recorded()
 	rolling := meta.FindStatusCondition(r.Conditions, v1alpha1.ConditionRollingChange)
 	f := images.Facts{
-		Wanted: sc.Server.Spec.Image, Recorded: r.Image, Started: scope.Started(sc.Server), Primary: images.Server{Version: r.Version},
-		Edition:   sc.Server.Spec.Edition,
-		Manual:    sc.ManualMajorVersion(),
-		RolledOut: rolling != nil && !v1alpha1.RollingOut(*rolling) && rolling.ObservedGeneration == sc.Resource.GetGeneration(),
+		Wanted:   sc.Server.Spec.Image,
+		Recorded: r.Image,
+		Started:  scope.Started(sc.Server),
+		Primary:  images.Server{Version: r.Version},
+		Edition:  sc.Server.Spec.Edition,
+		Manual:   sc.ManualMajorVersion(),
+		RolledOut: rolling != nil &&
+			!v1alpha1.RollingOut(*rolling) &&
+			rolling.ObservedGeneration == sc.Resource.GetGeneration(),
 	}
 	for _, name := range sc.Server.Replicas {
 		pod := s.ownPod(ctx, sc, name)
@@ -64,7 +69,8 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 // ownPod returns the resource's pod of that name from the cache, or nil.
 func (s *Runner) ownPod(ctx context.Context, sc *scope.Scope, name string) *corev1.Pod {
 	pod := &corev1.Pod{}
-	if s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod) != nil || !metav1.IsControlledBy(pod, sc.Resource) {
+	if s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod) != nil ||
+		!metav1.IsControlledBy(pod, sc.Resource) {
 		return nil
 	}
 	return pod
@@ -77,7 +83,9 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 		return images.Finding{}, err
 	}
 	want := sc.Server.ProbePod(sc.Server.Spec.Image, desired.PodOptions{
-		OperatorImage: s.Settings.OperatorImage, OperatorPullPolicy: s.Settings.OperatorPullPolicy, PlatformUser: platformUser,
+		OperatorImage:      s.Settings.OperatorImage,
+		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
+		PlatformUser:       platformUser,
 	})
 	pending := images.Finding{Pod: want.Name}
 	pod := &corev1.Pod{}
@@ -97,10 +105,13 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 	}
 	switch err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
-		// If the same pod is admitted with the image that works, a policy is against the image. Otherwise a quota may be full.
+		// If the same pod is admitted with the image that works, a policy is against the image. Otherwise
+		// a quota may be full.
 		want.Spec.Containers[0].Image = accepted
 		if s.Create(ctx, want, client.DryRunAll) == nil {
-			return images.Finding{PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error()}, nil
+			return images.Finding{
+				PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error(),
+			}, nil
 		}
 		return images.Finding{Done: true, Unchecked: "the API server rejects the probe: " + err.Error()}, nil
 	case client.IgnoreAlreadyExists(err) != nil:
@@ -113,7 +124,8 @@ func (s *Runner) removeProbe(ctx context.Context, sc *scope.Scope, pod *corev1.P
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}
-	if err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+	if err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil &&
+		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
 	sc.Requeue(scope.AfterWrite)

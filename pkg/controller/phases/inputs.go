@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it, these
-// faults would appear only as a pod that hangs or crashes repeatedly.
+// phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it,
+// these faults would appear only as a pod that hangs or crashes repeatedly.
 func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if g := sc.Server.Group; g != nil {
 		checkGroup(g, sc)
@@ -22,31 +22,49 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonInvalidAnnotation,
+			Message: err.Error() + ". The request is ignored",
+		})
 	}
 	return s.Secrets.CheckSASecret(ctx, sc)
 }
 
-// checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because they depend
-// on defaults.
+// checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because
+// they depend on defaults.
 func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := g.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
-		sc.Refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
+		sc.Refuse(v1alpha1.ReasonInvalidSpec,
+			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
 	}
 	if p := g.Spec.PreferredPrimary; p != "" && !slices.Contains(g.ReplicaNames(), p) {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-			"spec.preferredPrimary is %q, which is not a replica. The replicas are %v", p, g.ReplicaNames())})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf(
+				"spec.preferredPrimary is %q, which is not a replica. The replicas are %v", p, g.ReplicaNames()),
+		})
 	}
 	if _, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced]); err != nil {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() +
-			". No replica is promoted until the annotation is readable"})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidAnnotation,
+			Message: err.Error() +
+				". No replica is promoted until the annotation is readable",
+		})
 	}
 	order, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonInvalidAnnotation,
+			Message: err.Error() + ". The request is ignored",
+		})
 	}
 	if order != nil && !requests.Supported(server.Of(g), order.Kind) {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: fmt.Sprintf(
-			"annotation %s has a request of the kind %q, which this operator does not support. The request is ignored", v1alpha1.AnnotationRequest, order.Kind)})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidAnnotation,
+			Message: fmt.Sprintf(
+				"annotation %s has a request of the kind %q, which this operator does not support. "+
+					"The request is ignored",
+				v1alpha1.AnnotationRequest, order.Kind),
+		})
 	}
 }

@@ -11,10 +11,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// markClaim protects a PVC that a user or an earlier release has created from pruning, and labels it. The labels put it into
-// the cache, and only a cached PVC has its UID recorded, which is how a replaced volume is detected. Labels that other tools
-// use to track the PVC keep their values.
-func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind, claim *corev1.PersistentVolumeClaim) {
+// markClaim protects a PVC that a user or an earlier release has created from pruning, and labels it. The labels put it
+// into the cache, and only a cached PVC has its UID recorded, which is how a replaced volume is detected. Labels that
+// other tools use to track the PVC keep their values.
+func (s *Runner) markClaim(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	kind v1alpha1.VolumeKind,
+	claim *corev1.PersistentVolumeClaim,
+) {
 	if sc.Fatal {
 		return // the PVC may belong to another resource of the same name
 	}
@@ -32,8 +38,8 @@ func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string,
 	s.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
-// labelPod restores the labels by which Services, the cache and the plugin find a pod of the resource, and keeps its annotations
-// for autoscalers up to date.
+// labelPod restores the labels by which Services, the cache and the plugin find a pod of the resource, and keeps its
+// annotations for autoscalers up to date.
 func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {

@@ -35,15 +35,19 @@ func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	return s.removeOldServices(ctx, sc)
 }
 
-// applyService applies a Service. If the API server rejects its settings, such as a node port in use or a load balancer over
-// quota, it records a problem and returns nil, so that pods are still created.
+// applyService applies a Service. If the API server rejects its settings, such as a node port in use or a load balancer
+// over quota, it records a problem and returns nil, so that pods are still created.
 func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	err := s.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
 	if !kube.Rejected(err) {
 		return err
 	}
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-		"Kubernetes rejects the settings of Service %s, which stays as it is: %s. Correct them in the spec", svc.Name, causes(err))})
+	sc.AddProblem(scope.Problem{
+		Reason: v1alpha1.ReasonInvalidSpec,
+		Message: fmt.Sprintf(
+			"Kubernetes rejects the settings of Service %s, which stays as it is: %s. Correct them in the spec",
+			svc.Name, causes(err)),
+	})
 	sc.Requeue(scope.InputRecheck)
 	return nil
 }
@@ -64,7 +68,8 @@ func causes(err error) string {
 	return text
 }
 
-// removeOldServices deletes the resource's own Services that the spec no longer names, once their replacements have endpoints.
+// removeOldServices deletes the resource's own Services that the spec no longer names, once their
+// replacements have endpoints.
 // Call it after the new Services were applied.
 func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
@@ -97,8 +102,8 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// stillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false if the
-// operator has no right to read EndpointSlices.
+// stillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false
+// if the operator has no right to read EndpointSlices.
 func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
@@ -122,8 +127,8 @@ func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []
 	return false, nil
 }
 
-// keepReaders keeps the selector of a read-only Service from an earlier release until the pods have the label that the new
-// selector requires.
+// keepReaders keeps the selector of a read-only Service from an earlier release until the pods have the label that the
+// new selector requires.
 func (s *Runner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil

@@ -17,24 +17,42 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod is pinned to it.
-func (s *Runner) newPod(ctx context.Context, sc *scope.Scope, replica, node string, avoid ...string) (*corev1.Pod, error) {
+// newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod
+// is pinned to it.
+func (s *Runner) newPod(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica, node string,
+	avoid ...string,
+) (*corev1.Pod, error) {
 	platformUser, err := podcheck.PlatformChoosesUser(ctx, s.Client, sc.Server.Namespace)
 	if err != nil {
 		return nil, err
 	}
 	return sc.ServerFor(replica).Pod(replica, desired.PodOptions{
-		OperatorImage: s.Settings.OperatorImage, OperatorPullPolicy: s.Settings.OperatorPullPolicy,
-		ConfigKey: configKey, ConfigDigest: sc.RestartDigest(replica), Node: node, Avoid: avoid, Restart: scope.RestartID(sc.Restart),
-		WithoutSASecret: sc.LostSecret != "", PlatformUser: platformUser,
+		OperatorImage:      s.Settings.OperatorImage,
+		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
+		ConfigKey:          configKey,
+		ConfigDigest:       sc.RestartDigest(replica),
+		Node:               node,
+		Avoid:              avoid,
+		Restart:            scope.RestartID(sc.Restart),
+		WithoutSASecret:    sc.LostSecret != "",
+		PlatformUser:       platformUser,
 	}), nil
 }
 
-// phaseReferences checks the objects that the pod options name while a pod is outdated or does not run. At rest it reads nothing.
+// phaseReferences checks the objects that the pod options name while a pod is outdated or does not run.
+// At rest it reads nothing.
 func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	if _, invalid := sc.Server.AccountMetadata(); len(invalid) > 0 {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-			"spec.serviceAccount has labels or annotations that Kubernetes does not accept, and that are left out: %s. Correct them", strings.Join(invalid, ", "))})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf(
+				"spec.serviceAccount has labels or annotations that Kubernetes does not accept, "+
+					"and that are left out: "+
+					"%s. Correct them", strings.Join(invalid, ", ")),
+		})
 	}
 	due := len(sc.Outdated) > 0
 	for _, replica := range sc.Server.Replicas {
@@ -55,15 +73,21 @@ const schedulerPatience = time.Minute
 
 // checkScheduler reports a pod that its scheduler ignores. Kubernetes says nothing if no scheduler has that name.
 func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
-	if sc.Server.Spec.SchedulerName == "" || pod.Spec.NodeName != "" || slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodScheduled && c.Reason != corev1.PodReasonSchedulingGated
-	}) {
+	if sc.Server.Spec.SchedulerName == "" ||
+		pod.Spec.NodeName != "" ||
+		slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodScheduled && c.Reason != corev1.PodReasonSchedulingGated
+		}) {
 		return
 	}
 	sc.Requeue(scope.InputRecheck)
 	if s.Clock.Since(pod.CreationTimestamp.Time) > schedulerPatience {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonUnschedulable, Replica: pod.Name,
-			Message: "the scheduler " + pod.Spec.SchedulerName + " has not looked at the pod. Check that it runs, or correct spec.schedulerName"})
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonUnschedulable,
+			Replica: pod.Name,
+			Message: "the scheduler " + pod.Spec.SchedulerName +
+				" has not looked at the pod. Check that it runs, or correct spec.schedulerName",
+		})
 	}
 }
 
@@ -76,7 +100,8 @@ func (s *Runner) usableSpec(ctx context.Context, sc *scope.Scope) (bool, error) 
 	return p == nil && err == nil, err
 }
 
-// Replaceable reports whether the API server would accept the successor of an outdated pod that runs. If not, it records why.
+// Replaceable reports whether the API server would accept the successor of an outdated pod that runs. If
+// not, it records why.
 func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
 	if !workload.Runs(old) || !slices.Contains(sc.Outdated, old.Name) {
 		return true, nil
@@ -90,7 +115,8 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 	}
 	switch err := podcheck.Replacement(ctx, s.Client, old, next); {
 	case kube.Rejected(err):
-		refusePods(sc, v1alpha1.ReasonPodRefused, "the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
+		refusePods(sc, v1alpha1.ReasonPodRefused,
+			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("try out the new pod %s: %w", old.Name, err)

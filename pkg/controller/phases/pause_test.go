@@ -57,7 +57,9 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
 	for range 2 { // the second pass finds what the first has written
 		text := pass()
-		if now, err := config.Parse([]byte(text)); err != nil || !strings.Contains(text, `"paused": true`) || len(now.MSSQLConf) > 0 {
+		if now, err := config.Parse([]byte(text)); err != nil ||
+			!strings.Contains(text, `"paused": true`) ||
+			len(now.MSSQLConf) > 0 {
 			t.Errorf("while paused: %v\n%s", err, text)
 		}
 	}
@@ -80,7 +82,8 @@ func TestAPausedInstanceIsToldSoThatItEncryptsNothingMore(t *testing.T) {
 	err := errors.Join(scope.LoadInstanceConfig(i, sc), s.phaseConfiguration(t.Context(), sc))
 	sc.Paused = true
 	var m corev1.ConfigMap
-	err = errors.Join(err, s.phasePause(t.Context(), sc), c.Get(t.Context(), client.ObjectKey{Namespace: "sales", Name: v1alpha1.ConfigMapName("shop")}, &m))
+	err = errors.Join(err, s.phasePause(t.Context(), sc),
+		c.Get(t.Context(), client.ObjectKey{Namespace: "sales", Name: v1alpha1.ConfigMapName("shop")}, &m))
 	if err != nil || !strings.Contains(m.Data[configKey], `"paused": true`) {
 		t.Errorf("%v\n%s", err, m.Data[configKey])
 	}

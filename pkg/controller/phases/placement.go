@@ -65,7 +65,12 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 	if err := s.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return placement.Layout{}, fmt.Errorf("list the nodes: %w", err)
 	}
-	l := placement.Layout{Spec: sc.Server.Spec, Pods: sc.Pods, Nodes: nodes.Items, Volumes: map[string]placement.Volumes{}}
+	l := placement.Layout{
+		Spec:    sc.Server.Spec,
+		Pods:    sc.Pods,
+		Nodes:   nodes.Items,
+		Volumes: map[string]placement.Volumes{},
+	}
 	for _, replica := range replicas {
 		volumes, err := s.podVolumes.of(ctx, s.Client, sc.Pods[replica])
 		if err != nil {
@@ -76,7 +81,8 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 	return l, nil
 }
 
-// podVolumes remembers where the volumes of a pod can be used. PersistentVolumes are not cached, and a pod keeps its own.
+// podVolumes remembers where the volumes of a pod can be used. PersistentVolumes are not cached, and a
+// pod keeps its own.
 type podVolumes struct {
 	mu   sync.Mutex
 	read map[types.NamespacedName]volumesOfPod
@@ -109,7 +115,11 @@ func (p *podVolumes) of(ctx context.Context, c *kube.Client, pod *corev1.Pod) (p
 }
 
 // readVolumes reads the node affinity of the pod's volumes. bound is false while a PVC has no volume.
-func readVolumes(ctx context.Context, c *kube.Client, pod *corev1.Pod) (volumes placement.Volumes, bound bool, err error) {
+func readVolumes(
+	ctx context.Context,
+	c *kube.Client,
+	pod *corev1.Pod,
+) (volumes placement.Volumes, bound bool, err error) {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim == nil {
 			continue

@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// findRemoved looks for the PVCs of volumes that were removed from the spec. Pods keep mounting such a volume until its server has
-// released it, so that no restart, at whatever moment, cuts the server off from log backups that still wait there.
+// findRemoved looks for the PVCs of volumes that were removed from the spec. Pods keep mounting such a
+// volume until its server has released it, so that no restart, at whatever moment, cuts the server off
+// from log backups that still wait there.
 func (s *Runner) findRemoved(ctx context.Context, sc *scope.Scope) error {
 	sc.Server.Leaving = map[string][]v1alpha1.VolumeKind{}
 	var leaving, retained []string
@@ -40,25 +41,38 @@ func (s *Runner) findRemoved(ctx context.Context, sc *scope.Scope) error {
 		}
 	}
 	if len(leaving) > 0 {
-		sc.VolumeRemarks = append(sc.VolumeRemarks, "removed from the spec, and mounted until tempdb is moved and waiting backups are uploaded: PVC "+strings.Join(leaving, ", "))
+		sc.VolumeRemarks = append(sc.VolumeRemarks,
+			"removed from the spec, and mounted until tempdb is moved and waiting backups are uploaded: PVC "+
+				strings.Join(leaving, ", "))
 	}
 	if len(retained) > 0 {
-		sc.VolumeRemarks = append(sc.VolumeRemarks, "PVCs of removed volumes are retained. To delete them: "+advice.On(sc.Server.Namespace, "pvc", strings.Join(retained, " ")).Delete())
+		sc.VolumeRemarks = append(sc.VolumeRemarks,
+			"PVCs of removed volumes are retained. To delete them: "+
+				advice.On(sc.Server.Namespace, "pvc", strings.Join(retained, " ")).Delete())
 	}
 	return nil
 }
 
-// removedClaim returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because most servers never had
-// such a PVC. A PVC of that name without the operator's labels is someone else's.
-func (s *Runner) removedClaim(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) (*corev1.PersistentVolumeClaim, error) {
+// removedClaim returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because most
+// servers never had such a PVC. A PVC of that name without the operator's labels is someone else's.
+func (s *Runner) removedClaim(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	kind v1alpha1.VolumeKind,
+) (*corev1.PersistentVolumeClaim, error) {
 	if sc.Server.HasVolume(replica, kind) {
 		return nil, nil
 	}
 	claim := &corev1.PersistentVolumeClaim{}
-	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}, claim); client.IgnoreNotFound(err) != nil {
+	if err := s.Get(
+		ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}, claim,
+	); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read PVC %s: %w", kind.ClaimName(replica), err)
 	}
-	if claim.Labels[v1alpha1.LabelVolume] != string(kind) || claim.Labels[v1alpha1.LabelReplica] != replica || claim.DeletionTimestamp != nil {
+	if claim.Labels[v1alpha1.LabelVolume] != string(kind) ||
+		claim.Labels[v1alpha1.LabelReplica] != replica ||
+		claim.DeletionTimestamp != nil {
 		return nil, nil
 	}
 	return claim, nil
@@ -68,8 +82,9 @@ func released(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 }
 
-// ReleaseVolumes marks the removed volumes that a replica's server no longer needs. Its pod is then outdated, and the next one does
-// not mount them. m is the status of the replica's instance manager, or the zero value. Call it after Run.
+// ReleaseVolumes marks the removed volumes that a replica's server no longer needs. Its pod is then
+// outdated, and the next one does not mount them. m is the status of the replica's instance manager, or
+// the zero value. Call it after Run.
 func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, m ag.Manager) error {
 	pod := sc.Pods[replica]
 	leaving := sc.Server.Leaving[replica]
@@ -93,8 +108,8 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 	return nil
 }
 
-// releaseUnmounted marks the removed volumes that an existing pod does not mount, as when a volume is removed before the rollout
-// that adds it has reached the replica. Otherwise the pod would be replaced only to release them.
+// releaseUnmounted marks the removed volumes that an existing pod does not mount, as when a volume is removed before
+// the rollout that adds it has reached the replica. Otherwise the pod would be replaced only to release them.
 func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	var mounted []v1alpha1.VolumeKind
 	for _, kind := range sc.Server.Leaving[pod.Name] {
@@ -122,6 +137,7 @@ func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica stri
 	}
 	sc.Requeue(scope.AfterWrite)
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
-		"%s no longer needs its %s volume. PVC %s is retained; to delete it: %s", replica, kind, claim.Name, advice.On(claim.Namespace, "pvc", claim.Name).Delete())
+		"%s no longer needs its %s volume. PVC %s is retained; to delete it: %s",
+		replica, kind, claim.Name, advice.On(claim.Namespace, "pvc", claim.Name).Delete())
 	return nil
 }

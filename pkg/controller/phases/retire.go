@@ -17,9 +17,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Retire handles what is left of a replica that the group no longer has. If gone is true, it deletes the pod and the Secret.
-// It never deletes a PVC, and records on it how the pod ended, so that the volume can be used again (safety rule R8). It reads
-// from the cache, because for most names nothing exists.
+// Retire handles what is left of a replica that the group no longer has. If gone is true, it deletes the
+// pod and the Secret.
+// It never deletes a PVC, and records on it how the pod ended, so that the volume can be used again (safety rule R8).
+// It reads from the cache, because for most names nothing exists.
 func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
 	pod := &corev1.Pod{}
 	secret := &corev1.Secret{}
@@ -54,7 +55,12 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 }
 
 // recordEnd keeps the record of a retained volume's last pod up to date. pod is nil if the cache has none.
-func (s *Runner) recordEnd(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) error {
+func (s *Runner) recordEnd(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	pod *corev1.Pod,
+) error {
 	last, err := workload.ParseLastPod(claim)
 	if err != nil || last.UID == "" || last.Ended != "" {
 		return nil //nolint:nilerr // an unreadable record is reported when the replica returns
@@ -75,7 +81,9 @@ func (s *Runner) recordEnd(ctx context.Context, sc *scope.Scope, claim *corev1.P
 // deleteThis deletes the object with this UID, never a newer one of the same name.
 func (s *Runner) deleteThis(ctx context.Context, o client.Object) error {
 	uid := o.GetUID()
-	if err := s.Delete(ctx, o, client.Preconditions{UID: &uid}); err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+	if err := s.Delete(ctx, o, client.Preconditions{UID: &uid}); err != nil &&
+		!apierrors.IsNotFound(err) &&
+		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete %s of a removed replica: %w", o.GetName(), err)
 	}
 	return nil
@@ -84,8 +92,12 @@ func (s *Runner) deleteThis(ctx context.Context, o client.Object) error {
 // checkReplicas reports a list of replicas in the spec that the operator does not follow.
 func checkReplicas(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if why := g.Reordered(); why != "" {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonReplicasReordered, Message: "spec.replicas has no effect, because " + why +
-			". A replica belongs to its position in the list. Restore the order, and remove entries only from the end"})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonReplicasReordered,
+			Message: "spec.replicas has no effect, because " + why +
+				". A replica belongs to its position in the list. " +
+				"Restore the order, and remove entries only from the end",
+		})
 		return
 	}
 	var kept []string
@@ -95,9 +107,13 @@ func checkReplicas(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 		}
 	}
 	if len(kept) > 0 {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: fmt.Sprintf(
-			"spec.replicas does not list %s, and the operator removes no replica without a confirmation. "+
-				"To remove: %s. To keep: %s",
-			strings.Join(kept, ", "), advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)), advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)+len(kept)))})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonScaleDownNotConfirmed,
+			Message: fmt.Sprintf(
+				"spec.replicas does not list %s, and the operator removes no replica without a confirmation. "+
+					"To remove: %s. To keep: %s",
+				strings.Join(kept, ", "), advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)),
+				advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)+len(kept))),
+		})
 	}
 }

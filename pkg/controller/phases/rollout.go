@@ -28,13 +28,17 @@ import (
 // Databases returns the objects of the server's databases, which the caller must not change.
 func (s *Runner) Databases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
-	if err := s.List(ctx, &all, client.InNamespace(sc.Server.Namespace), client.UnsafeDisableDeepCopy); err != nil && !meta.IsNoMatchError(err) {
+	if err := s.List(ctx, &all, client.InNamespace(sc.Server.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
+		!meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("list the databases: %w", err)
 	}
-	return slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool { return d.Spec.ServerRef.Name != sc.Server.Name }), nil
+	return slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool {
+		return d.Spec.ServerRef.Name != sc.Server.Name
+	}), nil
 }
 
-// Holds reports whether running work keeps an outdated pod for now, and records why. seen is what its server has just said, or nil.
+// Holds reports whether running work keeps an outdated pod for now, and records why. seen is what its
+// server has just said, or nil.
 // A requested restart does not wait, and neither does a pod whose volume needs its end.
 func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, seen *ag.Replica) (held bool, err error) {
 	if !workload.Runs(pod) || slices.Contains(slices.Concat(sc.Restarts, sc.Remount, sc.Releasing), pod.Name) {
@@ -92,13 +96,19 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
 		return err
 	}
-	if _, err := s.noteRollout(ctx, sc, object{"replica": pod.Name, "podUID": pod.UID, "deletedAt": metav1.NewTime(s.Clock.Now()), "waitingSince": nil}); err != nil {
+	if _, err := s.noteRollout(ctx, sc, object{
+		"replica":      pod.Name,
+		"podUID":       pod.UID,
+		"deletedAt":    metav1.NewTime(s.Clock.Now()),
+		"waitingSince": nil,
+	}); err != nil {
 		return err
 	}
 	return s.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
 }
 
-// EndStep removes status.rollout when its replica is back or overdue, or when no pod waits any more. back judges the new pod.
+// EndStep removes status.rollout when its replica is back or overdue, or when no pod waits any more. back
+// judges the new pod.
 func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1.Pod) bool) error {
 	step := sc.Server.Status().Rollout
 	if step == nil || (step.DeletedAt == nil && sc.Window.Scheduled != "") { // waitingSince stays for the next window
@@ -106,14 +116,18 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 	}
 	ended := sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
 	if pod := sc.Pods[step.Replica]; step.DeletedAt != nil {
-		ended = (pod != nil && string(pod.UID) != step.PodUID && back(pod)) || s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
+		ended = (pod != nil && string(pod.UID) != step.PodUID && back(pod)) ||
+			s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
 	}
 	if sc.Requeue(scope.InputRecheck); !ended {
 		return nil
 	}
 	sc.Requeue(scope.AfterWrite)
 	const path = "/status/rollout"
-	_, err := s.patchRollout(ctx, sc, types.JSONPatchType, []object{{"op": "test", "path": path, "value": step}, {"op": "remove", "path": path}})
+	_, err := s.patchRollout(ctx, sc, types.JSONPatchType, []object{
+		{"op": "test", "path": path, "value": step},
+		{"op": "remove", "path": path},
+	})
 	if apierrors.IsInvalid(err) { // the next step has begun
 		return nil
 	}
@@ -127,7 +141,12 @@ func (s *Runner) noteRollout(ctx context.Context, sc *scope.Scope, fields object
 }
 
 // patchRollout returns status.rollout as the API server has stored it.
-func (s *Runner) patchRollout(ctx context.Context, sc *scope.Scope, kind types.PatchType, patch any) (*v1alpha1.RolloutStatus, error) {
+func (s *Runner) patchRollout(
+	ctx context.Context,
+	sc *scope.Scope,
+	kind types.PatchType,
+	patch any,
+) (*v1alpha1.RolloutStatus, error) {
 	stored := sc.Server.Copy()
 	text, err := json.Marshal(patch)
 	if err == nil {

@@ -30,10 +30,14 @@ func TestARolloutWaitsForAnUploadThatHasNoObjectYet(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 	i.Status.Rollout = &v1alpha1.RolloutStatus{WaitingSince: &metav1.Time{Time: now}}
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "shop-0", Namespace: "sales"}}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}}
 	for _, uploading := range []bool{true, false} {
 		sc := scope.New(desired.For(i), i)
-		held, err := s.Holds(t.Context(), sc, pod, &ag.Replica{Manager: ag.Manager{Reach: ag.ReachOK, Uploading: uploading}})
+		held, err := s.Holds(t.Context(), sc, pod, &ag.Replica{
+			Manager: ag.Manager{Reach: ag.ReachOK, Uploading: uploading},
+		})
 		if err != nil || held != uploading || strings.Contains(sc.Waits, "being sent to shop-0") != uploading {
 			t.Errorf("uploading %t: held %t, %q, %v", uploading, held, sc.Waits, err)
 		}

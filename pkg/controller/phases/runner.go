@@ -95,11 +95,17 @@ type Runner struct {
 // New returns a Runner that works through the client.
 func New(c *kube.Client, settings Settings) *Runner {
 	return &Runner{
-		Client: c, Settings: settings, Password: &secrets.PasswordRotator{Client: c},
-		Secrets: &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain}, Backups: &backups.Keeper{Client: c},
-		LostVolumes: &lostvolumes.Keeper{Client: c}, Encryption: &encryption.Keeper{Client: c},
+		Client:      c,
+		Settings:    settings,
+		Password:    &secrets.PasswordRotator{Client: c},
+		Secrets:     &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain},
+		Backups:     &backups.Keeper{Client: c},
+		LostVolumes: &lostvolumes.Keeper{Client: c},
+		Encryption:  &encryption.Keeper{Client: c},
 		NodeLoss: &nodeloss.Mover{
-			Client: c, OperatorImage: settings.OperatorImage, OperatorPullPolicy: settings.OperatorPullPolicy,
+			Client:             c,
+			OperatorImage:      settings.OperatorImage,
+			OperatorPullPolicy: settings.OperatorPullPolicy,
 		},
 	}
 }

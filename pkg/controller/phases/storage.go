@@ -28,15 +28,18 @@ import (
 // resizeAgain is how often a growing volume is polled, in addition to the watch on its PVC.
 const resizeAgain = 15 * time.Second
 
-// phaseStorage creates and expands the PVCs. It runs before everything that needs a server, so that a full volume can grow while
-// nothing else works.
+// phaseStorage creates and expands the PVCs. It runs before everything that needs a server, so that a full volume can
+// grow while nothing else works.
 func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	errs := []error{s.findRemoved(ctx, sc)}
 	var known []replicaVolume
 	for _, replica := range sc.Server.Replicas {
 		for _, v := range sc.Server.Volumes(replica) {
 			live := &corev1.PersistentVolumeClaim{}
-			switch err := s.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: v.Kind.ClaimName(replica)}, live); {
+			switch err := s.Read(ctx, client.ObjectKey{
+				Namespace: sc.Server.Namespace,
+				Name:      v.Kind.ClaimName(replica),
+			}, live); {
 			case err == nil:
 				sc.SetClaim(replica, v.Kind, live)
 			case !apierrors.IsNotFound(err):
@@ -50,7 +53,11 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 		err := s.claim(ctx, sc, v.replica, v.Volume)
 		if kube.Rejected(err) {
 			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
-			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: v.replica, Message: "the API server rejects a change: " + err.Error()})
+			sc.AddProblem(scope.Problem{
+				Reason:  v1alpha1.ReasonInvalidSpec,
+				Replica: v.replica,
+				Message: "the API server rejects a change: " + err.Error(),
+			})
 			sc.Requeue(scope.InputRecheck)
 			continue
 		}
@@ -84,7 +91,8 @@ func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string, v v
 	return s.reclaimPolicy(ctx, sc, live)
 }
 
-// createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the same databases as the others.
+// createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the
+// same databases as the others.
 func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume) error {
 	if sc.Fatal || sc.Paused || sc.Withholds(replica, v.Kind) {
 		return nil
@@ -103,9 +111,15 @@ func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 }
 
 // storageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier resource of the same name.
-// Kubernetes allows a class to be added but not replaced, and the operator deletes only the PVCs of lost volumes, so a different class becomes a
-// problem for a person.
-func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica string, class *string, live *corev1.PersistentVolumeClaim) error {
+// Kubernetes allows a class to be added but not replaced, and the operator deletes only the PVCs of lost volumes, so a
+// different class becomes a problem for a person.
+func (s *Runner) storageClass(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	class *string,
+	live *corev1.PersistentVolumeClaim,
+) error {
 	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
 	}
@@ -127,14 +141,25 @@ func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica stri
 	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
 	}
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumePending, Replica: replica, Message: fmt.Sprintf(
-		"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: %s",
-		live.Name, *live.Spec.StorageClassName, *class, advice.On(live.Namespace, "pvc", live.Name).Delete())})
+	sc.AddProblem(scope.Problem{
+		Reason:  v1alpha1.ReasonVolumePending,
+		Replica: replica,
+		Message: fmt.Sprintf(
+			"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: %s",
+			live.Name, *live.Spec.StorageClassName, *class, advice.On(live.Namespace, "pvc", live.Name).Delete()),
+	})
 	return nil
 }
 
-// grow raises the storage request of a PVC to the size in the spec or that of automatic growth, if its StorageClass allows expansion.
-func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume, live *corev1.PersistentVolumeClaim) error {
+// grow raises the storage request of a PVC to the size in the spec or that of automatic growth, if its
+// StorageClass allows expansion.
+func (s *Runner) grow(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	v v1alpha1.Volume,
+	live *corev1.PersistentVolumeClaim,
+) error {
 	size := disks.Wanted(v, sc.Disks(sc.Measured))
 	name := scope.VolumeName(replica, v.Kind)
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
@@ -153,14 +178,18 @@ func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, v v1
 	}
 	if requested.Cmp(v.Size) > 0 {
 		sc.VolumeRemarks = append(sc.VolumeRemarks, fmt.Sprintf(
-			"PVC %s keeps its size of %s: Kubernetes cannot shrink it to the %s in %s", live.Name, requested.String(), v.Size.String(), v.Kind.SizeField()))
+			"PVC %s keeps its size of %s: Kubernetes cannot shrink it to the %s in %s",
+			live.Name, requested.String(), v.Size.String(), v.Kind.SizeField()))
 	}
 	if requested.Cmp(size) >= 0 {
 		if bound && capacity.Cmp(requested) < 0 {
 			sc.AddGrowing(name, workload.GrowthText(live))
 			sc.Requeue(resizeAgain)
 			if why := workload.ResizeError(live); why != "" {
-				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{Reason: v1alpha1.ReasonResizeInProgress, Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess)})
+				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
+					Reason:  v1alpha1.ReasonResizeInProgress,
+					Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess),
+				})
 			}
 		}
 		return nil
@@ -191,21 +220,32 @@ func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, v v1
 	}
 	if !allowed {
 		sc.VolumeNotes[name] = events.Shorten(why)
-		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
-			"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why)})
+		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
+			Reason: v1alpha1.ReasonExpansionUnsupported,
+			Message: fmt.Sprintf(
+				"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why),
+		})
 		return nil
 	}
 	sc.AddGrowing(name, workload.GrowthText(live))
 	sc.Requeue(resizeAgain)
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
+	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
+		"PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
 	return nil
 }
 
 // resize patches the storage request of a PVC. It updates claim only on success.
-func (s *Runner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity, opts ...client.MergeFromOption) error {
+func (s *Runner) resize(
+	ctx context.Context,
+	claim *corev1.PersistentVolumeClaim,
+	size resource.Quantity,
+	opts ...client.MergeFromOption,
+) error {
 	next := claim.DeepCopy()
 	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
-	if err := s.Patch(ctx, next, client.MergeFromWithOptions(claim, opts...), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := s.Patch(
+		ctx, next, client.MergeFromWithOptions(claim, opts...), client.FieldOwner(kube.FieldManager),
+	); err != nil {
 		return err
 	}
 	next.DeepCopyInto(claim)
@@ -231,8 +271,8 @@ func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 	return true, "", nil
 }
 
-// reclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not decide
-// whether data is deleted. Each process checks a volume once for each policy.
+// reclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not
+// decide whether data is deleted. Each process checks a volume once for each policy.
 func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
@@ -257,7 +297,8 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 		return nil
 	}
 	if volume.Spec.PersistentVolumeReclaimPolicy != want {
-		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, want))
+		patch := client.RawPatch(types.MergePatchType,
+			fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, want))
 		if err := s.Patch(ctx, &volume, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, want, err)
 		}

@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	// unprovenAgain is how often the operator polls for proof that an old pod has stopped, in addition to the watch on nodes.
+	// unprovenAgain is how often the operator polls for proof that an old pod has stopped, in addition to
+	// the watch on nodes.
 	unprovenAgain = 5 * time.Second
 )
 
@@ -72,7 +73,12 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 		if remount {
 			sc.Remount = append(sc.Remount, replica)
 		}
-		if due || remount || sc.TimingOutdated(pod) || slices.Contains(sc.Releasing, replica) || pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica) || s.pullsDifferently(sc, pod, trouble) {
+		if due ||
+			remount ||
+			sc.TimingOutdated(pod) ||
+			slices.Contains(sc.Releasing, replica) ||
+			pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica) ||
+			s.pullsDifferently(sc, pod, trouble) {
 			sc.Outdated = append(sc.Outdated, replica)
 		}
 	}
@@ -151,9 +157,9 @@ func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err er
 	return err
 }
 
-// node returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can prove that
-// a pod has stopped, now or later, is read from the API server: a cache that is refilling may show an older boot ID, or a taint
-// that was removed.
+// node returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can
+// prove that a pod has stopped, now or later, is read from the API server: a cache that is refilling may show an older
+// boot ID, or a taint that was removed.
 func (s *Runner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
 	name := f.Last.Node
 	if f.Pod != nil {
@@ -181,21 +187,26 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 	return workload.ViewNode(node), nil
 }
 
-// foreignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier resource
-// of the same name, garbage collection deletes it. Otherwise a person must.
+// foreignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier
+// resource of the same name, garbage collection deletes it. Otherwise a person must.
 func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
 		sc.Requeue(unprovenAgain)
 		return nil
 	}
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Replica: pod.Name,
-		Message: "a pod of that name exists and belongs to another owner. Delete it, or create the resource with another name"})
+	sc.AddProblem(scope.Problem{
+		Reason:  v1alpha1.ReasonNameTaken,
+		Replica: pod.Name,
+		Message: "a pod of that name exists and belongs to another owner. " +
+			"Delete it, or create the resource with another name",
+	})
 	sc.Requeue(scope.InputRecheck)
 	return nil
 }
 
-// createPod creates a replica's pod. It first repeats the decision with the PVC as the API server has it, because the cache may
-// be stale and two servers on one volume would destroy the data. The API server refuses the pod if one of that name exists.
+// createPod creates a replica's pod. It first repeats the decision with the PVC as the API server has it,
+// because the cache may be stale and two servers on one volume would destroy the data. The API server
+// refuses the pod if one of that name exists.
 func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
 	claim, err := s.claimOf(ctx, sc.Server.Namespace, replica)
 	if err != nil {
@@ -235,7 +246,11 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		sc.Requeue(scope.AfterWrite)
 		return nil
 	case kube.Rejected(err): // by an admission policy or a quota, or because of an invalid field
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err)})
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonInvalidSpec,
+			Replica: replica,
+			Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err),
+		})
 		sc.Requeue(scope.InputRecheck)
 		return nil
 	case err != nil:
@@ -272,16 +287,23 @@ func quotaRemedy(err error) string {
 // release removes the operator's scheduling gate, so that the pod can be scheduled.
 func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
-	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == workload.Gate })
-	err := s.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
+		return g.Name == workload.Gate
+	})
+	err := s.Patch(
+		ctx,
+		pod,
+		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	)
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("release pod %s to the scheduler: %w", pod.Name, err)
 	}
 	return nil
 }
 
-// RemovePod deletes the pod with this UID, never a newer one of the same name, and records an event with the reason why. It
-// keeps an outdated pod that runs if the API server would reject its successor.
+// RemovePod deletes the pod with this UID, never a newer one of the same name, and records an event with the reason
+// why. It keeps an outdated pod that runs if the API server would reject its successor.
 func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
 	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
 		return err
@@ -294,33 +316,42 @@ func (s *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 		noted := pod.DeepCopy()
 		metav1.SetMetaDataAnnotation(&noted.ObjectMeta, v1alpha1.AnnotationReplaced, why)
 		// Without the note, only a text in the history is less exact.
-		_ = s.Patch(ctx, noted, client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+		_ = s.Patch(
+			ctx,
+			noted,
+			client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{}),
+			client.FieldOwner(kube.FieldManager),
+		)
 	}
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
+	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
+		"deleted pod %s to replace it: %s", pod.Name, why)
 	sc.Requeue(scope.AfterWrite)
 	return nil
 }
 
-// pullDigest returns a hash of the settings with which a new pod pulls its images. It is separate from the pod's digest,
-// because a change of these settings must not restart a running server.
+// pullDigest returns a hash of the settings with which a new pod pulls its images. It is separate from the pod's
+// digest, because a change of these settings must not restart a running server.
 func (s *Runner) pullDigest(sc *scope.Scope) string {
-	return desired.DigestOf([]any{sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, s.Settings.OperatorImage, s.Settings.OperatorPullPolicy})
+	return desired.DigestOf([]any{
+		sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, s.Settings.OperatorImage,
+		s.Settings.OperatorPullPolicy,
+	})
 }
 
-// pullsDifferently reports whether a pod is not running because an image pull fails, and a new pod would pull with different
-// settings. It compares digests instead of pod specs, because admission may have changed the pod.
+// pullsDifferently reports whether a pod is not running because an image pull fails, and a new pod would pull with
+// different settings. It compares digests instead of pod specs, because admission may have changed the pod.
 func (s *Runner) pullsDifferently(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
 	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
 		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }
 
-// FirstStart reports whether an outdated pod must be kept for now because its server is starting for the first time. If so, it
-// records the reason in the scope and asks for another pass.
+// FirstStart reports whether an outdated pod must be kept for now because its server is starting for the first time. If
+// so, it records the reason in the scope and asks for another pass.
 func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
 	left := workload.FirstStart(pod, s.Clock.Now())
 	if left > 0 {

@@ -19,15 +19,19 @@ type limits struct {
 	maxBytes int64
 	// hasKey is true if the cluster has the private recovery key, without which certificates cannot be restored.
 	hasKey bool
-	// seed orders databases that are equally urgent. It differs for each test, so that those beyond the limit of the status get
-	// their turn too.
+	// seed orders databases that are equally urgent. It differs for each test, so that those beyond the limit of the
+	// status get their turn too.
 	seed string
 	now  metav1.Time
 }
 
-// choose returns the databases of the next test, and the new status.restoreTest.databases. Those that have failed go first, and then
-// those that are unproven for longest.
-func choose(found []backup.Testable, known []v1alpha1.ProvenDatabase, l limits) ([]v1alpha1.TestedDatabase, []v1alpha1.ProvenDatabase) {
+// choose returns the databases of the next test, and the new status.restoreTest.databases. Those that have failed go
+// first, and then those that are unproven for longest.
+func choose(
+	found []backup.Testable,
+	known []v1alpha1.ProvenDatabase,
+	l limits,
+) ([]v1alpha1.TestedDatabase, []v1alpha1.ProvenDatabase) {
 	type candidate struct {
 		backup.Testable
 		entry v1alpha1.ProvenDatabase
@@ -45,7 +49,11 @@ func choose(found []backup.Testable, known []v1alpha1.ProvenDatabase, l limits) 
 		}
 	}
 	slices.SortFunc(candidates, func(a, b candidate) int {
-		return cmp.Or(setFirst(a.entry.Failure, b.entry.Failure), provenAt(a.entry).Compare(provenAt(b.entry)), strings.Compare(a.lot, b.lot))
+		return cmp.Or(
+			setFirst(a.entry.Failure, b.entry.Failure),
+			provenAt(a.entry).Compare(provenAt(b.entry)),
+			strings.Compare(a.lot, b.lot),
+		)
 	})
 	var chosen []v1alpha1.TestedDatabase
 	var next []v1alpha1.ProvenDatabase
@@ -75,7 +83,12 @@ func (l limits) omits(d backup.Testable) string {
 // bounded keeps the entries with problems, and then the newest proofs.
 func bounded(entries []v1alpha1.ProvenDatabase) []v1alpha1.ProvenDatabase {
 	slices.SortFunc(entries, func(a, b v1alpha1.ProvenDatabase) int {
-		return cmp.Or(setFirst(a.Failure, b.Failure), setFirst(a.Omitted, b.Omitted), provenAt(b).Compare(provenAt(a)), strings.Compare(a.Name, b.Name))
+		return cmp.Or(
+			setFirst(a.Failure, b.Failure),
+			setFirst(a.Omitted, b.Omitted),
+			provenAt(b).Compare(provenAt(a)),
+			strings.Compare(a.Name, b.Name),
+		)
 	})
 	return entries[:min(len(entries), v1alpha1.MostProvenDatabases)]
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// idle returns the delay until the next pass if the cache shows that there is nothing to do or to write, and otherwise 0. So a
-// source costs no call to the API server between its tests. A cache that lacks the start of a test still shows that test as due.
+// idle returns the delay until the next pass if the cache shows that there is nothing to do or to write,
+// and otherwise 0. So a source costs no call to the API server between its tests. A cache that lacks the
+// start of a test still shows that test as due.
 func (r *Reconciler) idle(ctx context.Context, name client.ObjectKey, empty client.Object) time.Duration {
 	o, _ := empty.DeepCopyObject().(client.Object)
 	if r.Get(ctx, name, o) != nil || o.GetDeletionTimestamp() != nil {

@@ -36,8 +36,10 @@ type pass struct {
 func (r *Reconciler) newPass(s source) (p *pass, was *v1alpha1.RestoreTestStatus) {
 	was = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
 	return &pass{
-		Reconciler: r, source: s, schedule: newSchedule(s.policy.Schedule, s.Spec.Timezone),
-		state: state{RestoreTestStatus: was.DeepCopy(), now: metav1.NewTime(r.Clock.Now().Truncate(time.Second))},
+		Reconciler: r,
+		source:     s,
+		schedule:   newSchedule(s.policy.Schedule, s.Spec.Timezone),
+		state:      state{RestoreTestStatus: was.DeepCopy(), now: metav1.NewTime(r.Clock.Now().Truncate(time.Second))},
 	}, was
 }
 
@@ -53,10 +55,14 @@ func (p *pass) judge() (period time.Duration) {
 	return period
 }
 
-// sweep reads the temporary instance, and deletes it unless the stored status still needs it. So a result is always stored first.
+// sweep reads the temporary instance, and deletes it unless the stored status still needs it. So a result
+// is always stored first.
 func (p *pass) sweep(ctx context.Context) error {
 	i := &v1alpha1.SQLServerInstance{}
-	if err := p.Live.Get(ctx, client.ObjectKey{Namespace: p.source.Namespace, Name: p.source.instanceName()}, i); err != nil {
+	if err := p.Live.Get(ctx, client.ObjectKey{
+		Namespace: p.source.Namespace,
+		Name:      p.source.instanceName(),
+	}, i); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	p.instance = i
@@ -64,7 +70,9 @@ func (p *pass) sweep(ctx context.Context) error {
 		return nil
 	}
 	// In the foreground, the instance remains until its pod, its PVC and its Secrets are gone.
-	err := p.Delete(ctx, i, client.Preconditions{UID: &i.UID}, client.PropagationPolicy(metav1.DeletePropagationForeground))
+	err := p.Delete(
+		ctx, i, client.Preconditions{UID: &i.UID}, client.PropagationPolicy(metav1.DeletePropagationForeground),
+	)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete instance %s of a restore test: %w", i.Name, err)
 	}
@@ -74,7 +82,11 @@ func (p *pass) sweep(ctx context.Context) error {
 // inUse reports whether the instance is that of the test in progress.
 func (p *pass) inUse() bool {
 	i := p.instance
-	return i != nil && p.Current != nil && p.source.owns(i) && i.DeletionTimestamp == nil && i.Annotations[v1alpha1.AnnotationRestoreTestRun] == p.Current.ID
+	return i != nil &&
+		p.Current != nil &&
+		p.source.owns(i) &&
+		i.DeletionTimestamp == nil &&
+		i.Annotations[v1alpha1.AnnotationRestoreTestRun] == p.Current.ID
 }
 
 // run changes the state, and returns the delay until the next pass.
@@ -156,7 +168,8 @@ func (p *pass) advance(ctx context.Context) error {
 		p.skip(p.source.Name + " was paused")
 	case p.archiveChanged():
 		p.skip("the backups go to another archive now")
-	case p.Current.Phase == v1alpha1.RestoreTestPreparing, p.Current.Phase == v1alpha1.RestoreTestStarting && !p.inUse():
+	case p.Current.Phase == v1alpha1.RestoreTestPreparing,
+		p.Current.Phase == v1alpha1.RestoreTestStarting && !p.inUse():
 		return p.prepare(ctx)
 	case !p.inUse():
 		p.skip("the temporary instance " + p.source.instanceName() + " was deleted")
@@ -179,7 +192,8 @@ func (p *pass) wait(why string) {
 	p.say("%s", why)
 }
 
-// timedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time without progress counts.
+// timedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time
+// without progress counts.
 func (p *pass) timedOut() bool {
 	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
 	format := "no progress for %s; last step: %s"

@@ -43,7 +43,11 @@ func group(name string) *sqlGroup {
 }
 
 func runningPod(name string) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: named(name), Spec: corev1.PodSpec{NodeName: "n"}, Status: corev1.PodStatus{PodIP: "127.0.0.1"}}
+	return &corev1.Pod{
+		ObjectMeta: named(name),
+		Spec:       corev1.PodSpec{NodeName: "n"},
+		Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
+	}
 }
 
 // world has the group demo. The test plays the other reconcilers and the instance managers.
@@ -62,11 +66,20 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{
-		t: t, clock: clocktesting.NewFakePassiveClock(saturday), events: events.NewFakeRecorder(99), registry: prometheus.NewRegistry(),
-		answers: map[ag.ProofStep]ag.TaskAnswer{},
+		t:        t,
+		clock:    clocktesting.NewFakePassiveClock(saturday),
+		events:   events.NewFakeRecorder(99),
+		registry: prometheus.NewRegistry(),
+		answers:  map[ag.ProofStep]ag.TaskAnswer{},
 	}
 	scheme := runtime.NewScheme()
-	scheme.AddKnownTypes(corev1.SchemeGroupVersion, &corev1.Pod{}, &corev1.Secret{}, &corev1.ServiceAccount{}, &corev1.PersistentVolumeClaim{})
+	scheme.AddKnownTypes(
+		corev1.SchemeGroupVersion,
+		&corev1.Pod{},
+		&corev1.Secret{},
+		&corev1.ServiceAccount{},
+		&corev1.PersistentVolumeClaim{},
+	)
 	w.must(v1alpha1.AddToScheme(scheme))
 	c := fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(&sqlGroup{}, &v1alpha1.SQLServerInstance{}).
 		WithObjects(group("demo"), group("two"), group("three"), runningPod("demo-0")).Build()
@@ -93,8 +106,9 @@ func (w *world) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag
 		return a, nil
 	}
 	return ag.TaskAnswer{
-		State: ag.TaskDone, Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "orders", Bytes: 2 * gib}},
-		Proofs: []backup.Proof{{Name: "hr"}, {Name: "orders", Marked: true}},
+		State:    ag.TaskDone,
+		Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "orders", Bytes: 2 * gib}},
+		Proofs:   []backup.Proof{{Name: "hr"}, {Name: "orders", Marked: true}},
 	}, nil
 }
 
@@ -108,7 +122,10 @@ func (w *world) group(name string) *sqlGroup {
 func (w *world) passes(name string, n int) *v1alpha1.RestoreTestStatus {
 	w.t.Helper()
 	for range n {
-		_, err := (&Reconciler{Client: w.Client, Tasks: w, Metrics: w.metrics}).Pass(w.t.Context(), client.ObjectKey{Namespace: "data", Name: name}, &sqlGroup{})
+		_, err := (&Reconciler{Client: w.Client, Tasks: w, Metrics: w.metrics}).Pass(w.t.Context(), client.ObjectKey{
+			Namespace: "data",
+			Name:      name,
+		}, &sqlGroup{})
 		w.must(err)
 	}
 	return w.group(name).Status.RestoreTest
@@ -190,7 +207,9 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	if s := w.after(day - time.Second); s.Current != nil || w.group("demo").ResourceVersion != version {
 		t.Fatalf("before the slot: %+v", s)
 	}
-	if s := w.after(time.Second); s.Current.Phase != v1alpha1.RestoreTestRestoring || s.Current.Databases[0].Marked || !s.Current.Databases[1].Marked {
+	if s := w.after(time.Second); s.Current.Phase != v1alpha1.RestoreTestRestoring ||
+		s.Current.Databases[0].Marked ||
+		!s.Current.Databases[1].Marked {
 		t.Fatalf("at the slot: %+v", s.Current)
 	}
 	w.restoredAll()
@@ -198,7 +217,11 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	w.wantEnd(s, v1alpha1.RestoreTestSucceeded, "2 databases (3.0GB); without a marker: hr")
 	at := w.gauge("mssql_restore_test_timestamp_seconds")
 	period := w.gauge("mssql_restore_test_period_seconds")
-	if s.Databases[0].ProvenAt == nil || len(w.events.Events) != 2 || len(at) != 1 || at[0] != float64(w.clock.Now().Unix()) || period[0] != week.Seconds() {
+	if s.Databases[0].ProvenAt == nil ||
+		len(w.events.Events) != 2 ||
+		len(at) != 1 ||
+		at[0] != float64(w.clock.Now().Unix()) ||
+		period[0] != week.Seconds() {
 		t.Errorf("%+v, %d events, metrics %v %v", s.Databases, len(w.events.Events), at, period)
 	}
 	version = w.group("demo").ResourceVersion
@@ -211,7 +234,10 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	}
 	w.after(week)
 	w.edit(func(g *sqlGroup) { g.Spec.Backup = nil })
-	if w.instance() == nil || w.after(0) != nil || w.instance() != nil || len(w.gauge("mssql_restore_test_timestamp_seconds")) > 0 {
+	if w.instance() == nil ||
+		w.after(0) != nil ||
+		w.instance() != nil ||
+		len(w.gauge("mssql_restore_test_timestamp_seconds")) > 0 {
 		t.Error("the removal of the policy has left something behind")
 	}
 }
@@ -228,21 +254,43 @@ func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 		change func(*world)
 		proven bool
 	}{
-		"orders: DBCC CHECKDB: Msg 8928": {change: checked(backup.Proof{Name: "hr"}, backup.Proof{Name: "orders", Failure: "DBCC CHECKDB: Msg 8928"}), proven: true},
-		"; also failed: orders":          {change: checked(), proven: false},
-		"orders: restore: Msg 3183": {change: func(w *world) {
-			w.restored(v1alpha1.ServerRestoreStatus{
-				Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoreIncomplete,
-				Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: "Failed", Message: "Msg 3183"}},
-			})
-		}, proven: true},
-		"restore: the store refuses": {change: func(w *world) {
-			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending, Reason: v1alpha1.ReasonServerRestoreBlocked, Message: "the store refuses"})
-		}, proven: false},
-		"timeoutSeconds (1m0s); last step: restoring 2 databases (30%)": {change: func(w *world) {
-			w.edit(func(g *sqlGroup) { g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{TimeoutSeconds: 60} })
-			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoringServer, Bytes: 37, TotalBytes: 100})
-		}, proven: false},
+		"orders: DBCC CHECKDB: Msg 8928": {
+			change: checked(backup.Proof{Name: "hr"}, backup.Proof{Name: "orders", Failure: "DBCC CHECKDB: Msg 8928"}),
+			proven: true,
+		},
+		"; also failed: orders": {change: checked(), proven: false},
+		"orders: restore: Msg 3183": {
+			change: func(w *world) {
+				w.restored(v1alpha1.ServerRestoreStatus{
+					Phase:     v1alpha1.ServerRestoreRunning,
+					Reason:    v1alpha1.ReasonRestoreIncomplete,
+					Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: "Failed", Message: "Msg 3183"}},
+				})
+			},
+			proven: true,
+		},
+		"restore: the store refuses": {
+			change: func(w *world) {
+				w.restored(v1alpha1.ServerRestoreStatus{
+					Phase:   v1alpha1.ServerRestorePending,
+					Reason:  v1alpha1.ReasonServerRestoreBlocked,
+					Message: "the store refuses",
+				})
+			},
+			proven: false,
+		},
+		"timeoutSeconds (1m0s); last step: restoring 2 databases (30%)": {
+			change: func(w *world) {
+				w.edit(func(g *sqlGroup) { g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{TimeoutSeconds: 60} })
+				w.restored(v1alpha1.ServerRestoreStatus{
+					Phase:      v1alpha1.ServerRestoreRunning,
+					Reason:     v1alpha1.ReasonRestoringServer,
+					Bytes:      37,
+					TotalBytes: 100,
+				})
+			},
+			proven: false,
+		},
 	} {
 		w := newWorld(t)
 		w.request()
@@ -251,7 +299,8 @@ func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 		w.after(0)
 		s := w.after(patience)
 		w.wantEnd(s, v1alpha1.RestoreTestFailed, says)
-		if entries := byName(s.Databases); (entries["hr"].ProvenAt != nil) != c.proven || entries["orders"].ProvenAt != nil {
+		if entries := byName(s.Databases); (entries["hr"].ProvenAt != nil) != c.proven ||
+			entries["orders"].ProvenAt != nil {
 			t.Errorf("%s: %+v", says, s.Databases)
 		}
 	}
@@ -280,27 +329,61 @@ func TestPass_SkipsWhatCannotRun(t *testing.T) {
 		takes          time.Duration
 	}{
 		"after 1h: waiting for a node": {before: nothing, during: nothing, takes: time.Hour},
-		"exceeded quota": {before: nothing, during: func(w *world) {
-			i := w.instance()
-			i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Reason: v1alpha1.ReasonInvalidSpec, Message: "exceeded quota"}}
-			w.must(w.Status().Update(t.Context(), i))
-		}, takes: 0},
-		"was paused":  {before: nothing, during: func(w *world) { w.edit(func(g *sqlGroup) { g.Annotations[v1alpha1.AnnotationPaused] = "true" }) }, takes: 0},
-		"was deleted": {before: nothing, during: func(w *world) { w.must(w.Delete(t.Context(), w.instance())) }, takes: 0},
-		"hr: 1.0GB is above restoreTest.maxSize": {before: func(w *world) {
-			w.edit(func(g *sqlGroup) {
-				g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{MaxSize: new(resource.MustParse("1Mi"))}
-			})
-		}, during: nothing, takes: 0},
-		"waiting for PVC": {before: func(w *world) {
-			w.must(w.Create(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: named("data-" + instanceName() + "-0")}))
-		}, during: nothing, takes: time.Hour},
-		"waiting for ServiceAccount": {before: func(w *world) {
-			w.must(w.Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: named(instanceName() + "-mssql")}))
-		}, during: nothing, takes: time.Hour},
-		"waiting for instance": {before: func(w *world) {
-			w.must(w.Create(t.Context(), &v1alpha1.SQLServerInstance{ObjectMeta: named(instanceName())}))
-		}, during: nothing, takes: time.Hour},
+		"exceeded quota": {
+			before: nothing,
+			during: func(w *world) {
+				i := w.instance()
+				i.Status.Conditions = []metav1.Condition{{
+					Type:    v1alpha1.ConditionConfigured,
+					Reason:  v1alpha1.ReasonInvalidSpec,
+					Message: "exceeded quota",
+				}}
+				w.must(w.Status().Update(t.Context(), i))
+			},
+			takes: 0,
+		},
+		"was paused": {
+			before: nothing,
+			during: func(w *world) { w.edit(func(g *sqlGroup) { g.Annotations[v1alpha1.AnnotationPaused] = "true" }) },
+			takes:  0,
+		},
+		"was deleted": {
+			before: nothing,
+			during: func(w *world) { w.must(w.Delete(t.Context(), w.instance())) },
+			takes:  0,
+		},
+		"hr: 1.0GB is above restoreTest.maxSize": {
+			before: func(w *world) {
+				w.edit(func(g *sqlGroup) {
+					g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{MaxSize: new(resource.MustParse("1Mi"))}
+				})
+			},
+			during: nothing,
+			takes:  0,
+		},
+		"waiting for PVC": {
+			before: func(w *world) {
+				w.must(w.Create(t.Context(), &corev1.PersistentVolumeClaim{
+					ObjectMeta: named("data-" + instanceName() + "-0"),
+				}))
+			},
+			during: nothing,
+			takes:  time.Hour,
+		},
+		"waiting for ServiceAccount": {
+			before: func(w *world) {
+				w.must(w.Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: named(instanceName() + "-mssql")}))
+			},
+			during: nothing,
+			takes:  time.Hour,
+		},
+		"waiting for instance": {
+			before: func(w *world) {
+				w.must(w.Create(t.Context(), &v1alpha1.SQLServerInstance{ObjectMeta: named(instanceName())}))
+			},
+			during: nothing,
+			takes:  time.Hour,
+		},
 	} {
 		w := newWorld(t)
 		c.before(w)
@@ -360,13 +443,23 @@ func TestPass_RunsTwoTestsAtATime(t *testing.T) {
 func TestPass_FailsAtOnceUnlessWaitingCanHelp(t *testing.T) {
 	t.Parallel()
 	for _, r := range []v1alpha1.ServerRestoreStatus{
-		{Reason: v1alpha1.ReasonRestoreIncomplete, Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: "Failed", Message: "no usable full backup"}}},
-		{Reason: v1alpha1.ReasonServerRestoreBlocked, Obstacle: string(backup.ObstacleArchive), Message: "no usable full backup"},
+		{
+			Reason:    v1alpha1.ReasonRestoreIncomplete,
+			Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: "Failed", Message: "no usable full backup"}},
+		},
+		{
+			Reason:   v1alpha1.ReasonServerRestoreBlocked,
+			Obstacle: string(backup.ObstacleArchive),
+			Message:  "no usable full backup",
+		},
 	} {
 		w := newWorld(t)
 		w.request()
 		w.after(0)
-		w.restored(v1alpha1.ServerRestoreStatus{Reason: v1alpha1.ReasonServerRestoreBlocked, Obstacle: string(backup.ObstacleStore)})
+		w.restored(v1alpha1.ServerRestoreStatus{
+			Reason:   v1alpha1.ReasonServerRestoreBlocked,
+			Obstacle: string(backup.ObstacleStore),
+		})
 		if s := w.after(0); s.Current == nil {
 			t.Fatalf("does not wait for the store: %+v", s.Last)
 		}
@@ -380,7 +473,11 @@ func TestPass_FailsAtOnceUnlessWaitingCanHelp(t *testing.T) {
 func TestPass_CountsTheDatabasesThatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.answers[ag.ProofList] = ag.TaskAnswer{State: ag.TaskDone, Testable: []backup.Testable{{Name: "hr"}, {Name: "orders"}}, TotalDatabases: 6}
+	w.answers[ag.ProofList] = ag.TaskAnswer{
+		State:          ag.TaskDone,
+		Testable:       []backup.Testable{{Name: "hr"}, {Name: "orders"}},
+		TotalDatabases: 6,
+	}
 	w.request()
 	w.after(0)
 	w.restoredAll()
@@ -390,12 +487,16 @@ func TestPass_CountsTheDatabasesThatItLeavesOut(t *testing.T) {
 func TestPass_ASmallDatabaseDoesNotProveALargeOne(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.answers[ag.ProofList] = ag.TaskAnswer{State: ag.TaskDone, Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "ledger", Bytes: 2048 * gib}}}
+	w.answers[ag.ProofList] = ag.TaskAnswer{
+		State:    ag.TaskDone,
+		Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "ledger", Bytes: 2048 * gib}},
+	}
 	w.after(0)
 	for n := range 3 {
 		w.after(week)
 		w.restoredAll()
-		if s := w.after(time.Minute); s.Last.Result != v1alpha1.RestoreTestSucceeded || strings.Contains(s.Unproven, "proven ledger: 2.0TB is above") != (n == 2) {
+		if s := w.after(time.Minute); s.Last.Result != v1alpha1.RestoreTestSucceeded ||
+			strings.Contains(s.Unproven, "proven ledger: 2.0TB is above") != (n == 2) {
 			t.Errorf("after test %d: %+v, unproven %q", n, s.Last, s.Unproven)
 		}
 	}
@@ -414,7 +515,12 @@ func TestPass_TimesOutOnlyWithoutProgress(t *testing.T) {
 	for n := range int64(6) {
 		w.answers[ag.ProofCheck] = (ag.TaskAnswer{State: ag.TaskRunning, Step: "checking hr", Advances: n})
 		if n < 3 {
-			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoringServer, Bytes: n + 1, TotalBytes: 100})
+			w.restored(v1alpha1.ServerRestoreStatus{
+				Phase:      v1alpha1.ServerRestoreRunning,
+				Reason:     v1alpha1.ReasonRestoringServer,
+				Bytes:      n + 1,
+				TotalBytes: 100,
+			})
 		} else {
 			w.restoredAll()
 		}

@@ -26,10 +26,12 @@ additionalVolumeMounts: [{name: share, mountPath: /a}, {name: keytab, mountPath:
 	spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec
 	for what, holds := range map[string]bool{
 		"user and identity": *spec.PodSecurityContext.RunAsUser == 2000 && spec.ServiceAccount.Annotations["a"] == "b",
-		"volumes":           len(spec.AdditionalVolumes) == 1 && len(spec.AdditionalVolumeMounts) == 1 && spec.AdditionalVolumeMounts[0].Name == "keytab",
-		"no agent":          len(spec.AdditionalEnvVars) == 1 && spec.AdditionalEnvVars[0].Value == "false",
-		"no product key":    spec.ProductKeySecretRef == nil,
-		"source unchanged":  g.Spec.AdditionalVolumes[0].Name == "share",
+		"volumes": len(spec.AdditionalVolumes) == 1 &&
+			len(spec.AdditionalVolumeMounts) == 1 &&
+			spec.AdditionalVolumeMounts[0].Name == "keytab",
+		"no agent":         len(spec.AdditionalEnvVars) == 1 && spec.AdditionalEnvVars[0].Value == "false",
+		"no product key":   spec.ProductKeySecretRef == nil,
+		"source unchanged": g.Spec.AdditionalVolumes[0].Name == "share",
 	} {
 		if !holds {
 			t.Errorf("%s: %+v", what, spec.PodSettings)
@@ -47,20 +49,28 @@ additionalVolumes: [{name: a, secret: {secretName: keytab}}, {name: b, projected
 `), &g.Spec.ServerSpec); err != nil {
 		t.Fatal(err)
 	}
-	if spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec; spec.ActiveDirectory != nil || len(spec.EnvFrom) > 0 || len(spec.AdditionalVolumes) != 1 {
+	if spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec; spec.ActiveDirectory != nil ||
+		len(spec.EnvFrom) > 0 ||
+		len(spec.AdditionalVolumes) != 1 {
 		t.Errorf("%+v", spec)
 	}
 }
 
 func TestInstance_HasTheChosenServiceAccount(t *testing.T) {
 	t.Parallel()
-	for field, want := range map[string]string{"": instanceName() + "-mssql", "demo-restore-test": "demo-restore-test", "admin": instanceName() + "-mssql"} {
+	for field, want := range map[string]string{
+		"":                  instanceName() + "-mssql",
+		"demo-restore-test": "demo-restore-test",
+		"admin":             instanceName() + "-mssql",
+	} {
 		g := group("demo")
 		g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{ServiceAccountName: field}
 		s := desired.For(sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low"))
 		for what, got := range map[string]string{
-			"account": s.ServiceAccount().Name, "binding": s.RoleBinding().Subjects[0].Name,
-			"pod": s.Pod("x", desired.PodOptions{}).Spec.ServiceAccountName, "probe": s.ProbePod("x", desired.PodOptions{}).Spec.ServiceAccountName,
+			"account": s.ServiceAccount().Name,
+			"binding": s.RoleBinding().Subjects[0].Name,
+			"pod":     s.Pod("x", desired.PodOptions{}).Spec.ServiceAccountName,
+			"probe":   s.ProbePod("x", desired.PodOptions{}).Spec.ServiceAccountName,
 		} {
 			if got != want {
 				t.Errorf("with %q, the %s has %s", field, what, got)
@@ -73,8 +83,12 @@ func TestInstance_IsProtectedFromAutoscalersUnlessItsSourceSaysOtherwise(t *test
 	t.Parallel()
 	g := group("demo")
 	g.Spec.PodAnnotations = map[string]string{"karpenter.sh/do-not-disrupt": "false", "other": "x"}
-	got := desired.For(sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low")).Pod("x", desired.PodOptions{}).Annotations
-	if got["karpenter.sh/do-not-disrupt"] != "false" || got["cluster-autoscaler.kubernetes.io/safe-to-evict"] != "false" || got["other"] != "" {
+	got := desired.For(sourceOf(g).instance(
+		&v1alpha1.RestoreTestRun{}, "low",
+	)).Pod("x", desired.PodOptions{}).Annotations
+	if got["karpenter.sh/do-not-disrupt"] != "false" ||
+		got["cluster-autoscaler.kubernetes.io/safe-to-evict"] != "false" ||
+		got["other"] != "" {
 		t.Error(got)
 	}
 }

@@ -30,7 +30,8 @@ import (
 const (
 	// atOnce is how many tests an operator runs at a time.
 	atOnce = 2
-	// deletedWithin is how long an instance that is being deleted still counts as a test. One on a lost node must not stop all tests.
+	// deletedWithin is how long an instance that is being deleted still counts as a test. One on a lost
+	// node must not stop all tests.
 	deletedWithin = 10 * time.Minute
 )
 
@@ -45,7 +46,8 @@ type Reconciler struct {
 	mu sync.Mutex
 	// begun has the sources whose tests this process has begun, because the cache may not show those yet.
 	begun map[sourceKey]types.UID
-	// periods has the period of each schedule, by its text, because finding one takes longer than the rest of an idle pass.
+	// periods has the period of each schedule, by its text, because finding one takes longer than the
+	// rest of an idle pass.
 	periods map[string]time.Duration
 }
 
@@ -57,13 +59,20 @@ type sourceKey struct {
 // SetupWithManager registers the reconciler for both kinds.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	for name, kind := range map[string]client.Object{
-		"availabilitygroup-restore-test": &v1alpha1.SQLServerAvailabilityGroup{}, "instance-restore-test": &v1alpha1.SQLServerInstance{},
+		"availabilitygroup-restore-test": &v1alpha1.SQLServerAvailabilityGroup{},
+		"instance-restore-test":          &v1alpha1.SQLServerInstance{},
 	} {
 		err := ctrl.NewControllerManagedBy(mgr).Named(name).
-			For(kind, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
+			For(kind, builder.WithPredicates(
+				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}),
+			)).
 			WithOptions(controller.Options{
-				MaxConcurrentReconciles: atOnce + 1, ReconciliationTimeout: kube.PassLimit, NewQueue: queues.New,
-				RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](whileTesting, whileWaiting),
+				MaxConcurrentReconciles: atOnce + 1,
+				ReconciliationTimeout:   kube.PassLimit,
+				NewQueue:                queues.New,
+				RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
+					whileTesting, whileWaiting,
+				),
 			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
@@ -77,8 +86,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-// Pass takes the tests of one resource a step further, and returns the delay until the next pass. Unless the resource is idle, it reads
-// it into the empty object o from the API server, because a stale status must not delete or create an instance.
+// Pass takes the tests of one resource a step further, and returns the delay until the next pass. Unless
+// the resource is idle, it reads it into the empty object o from the API server, because a stale status
+// must not delete or create an instance.
 func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.Object) (time.Duration, error) {
 	if again := r.idle(ctx, name, o); again > 0 {
 		return again, nil
@@ -125,20 +135,29 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
 	}
-	if err := r.Status().Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := r.Status().Patch(
+		ctx,
+		o,
+		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	); err != nil {
 		return err
 	}
 	const action = "RestoreTest"
 	switch {
 	case (was.Current == nil) == (next.Current == nil):
 	case next.Current != nil:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action, "started a restore test of archive %s", next.Archive)
+		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
+			"started a restore test of archive %s", next.Archive)
 	case next.Last.Result == v1alpha1.RestoreTestSucceeded:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s", next.Last.Message)
+		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
+			next.Last.Message)
 	case next.Last.Result == v1alpha1.RestoreTestSkipped:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action, "the restore test was skipped: %s", next.Last.Message)
+		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
+			"the restore test was skipped: %s", next.Last.Message)
 	default:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s", next.Last.Message)
+		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
+			next.Last.Message)
 	}
 	return nil
 }
@@ -190,7 +209,11 @@ func (r *Reconciler) period(text string) time.Duration {
 }
 
 // busySources returns the sources that have a test in progress, or still have its instance.
-func busySources(groups []v1alpha1.SQLServerAvailabilityGroup, instances []v1alpha1.SQLServerInstance, now time.Time) map[types.UID]bool {
+func busySources(
+	groups []v1alpha1.SQLServerAvailabilityGroup,
+	instances []v1alpha1.SQLServerInstance,
+	now time.Time,
+) map[types.UID]bool {
 	busy := map[types.UID]bool{}
 	note := func(o metav1.Object, s *v1alpha1.RestoreTestStatus) {
 		if s != nil && s.Current != nil && o.GetDeletionTimestamp() == nil {

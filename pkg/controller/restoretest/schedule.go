@@ -15,7 +15,8 @@ type schedule struct {
 	zone  *time.Location
 }
 
-// newSchedule returns a schedule without slots for a text or a zone that is not valid. The condition Configured reports those.
+// newSchedule returns a schedule without slots for a text or a zone that is not valid. The condition
+// Configured reports those.
 func newSchedule(text, zoneName string) schedule {
 	slots, err := cron.Parse(text)
 	zone, zoneErr := cron.Zone(zoneName)
@@ -37,8 +38,8 @@ func (c schedule) next(s *v1alpha1.RestoreTestStatus) time.Time {
 	return cron.Next(c.slots, c.zone, after)
 }
 
-// period is the longest time between two slots, and at least an hour, because a test takes time itself. It is 0 without slots. It
-// does not depend on the date or on the zone, so that the alert's limit stays the same.
+// period is the longest time between two slots, and at least an hour, because a test takes time itself. It is 0 without
+// slots. It does not depend on the date or on the zone, so that the alert's limit stays the same.
 func (c schedule) period() time.Duration {
 	const samples = 200 // more than a week of hours
 	var longest time.Duration
@@ -75,7 +76,8 @@ func unproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time
 	return "no restore test has succeeded since " + humanize.RFC3339(since) + why
 }
 
-// overdue names the databases that have failed, or have had no proof for longer than a limit, while the tests of others succeed.
+// overdue names the databases that have failed, or have had no proof for longer than a limit, while the
+// tests of others succeed.
 func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) string {
 	var late []string
 	why := ""
@@ -88,5 +90,6 @@ func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) 
 	if len(late) == 0 {
 		return ""
 	}
-	return shorten(list("no recent restore test has proven ", late) + ": " + cmp.Or(why, "one test cannot take all databases; raise restoreTest.maxSize, or schedule more tests"))
+	return shorten(list("no recent restore test has proven ", late) + ": " +
+		cmp.Or(why, "one test cannot take all databases; raise restoreTest.maxSize, or schedule more tests"))
 }

@@ -22,7 +22,8 @@ type source struct {
 	// primary receives the tasks, and epoch is that of its grant.
 	primary string
 	epoch   int64
-	// serving is false while the source starts, fails over or is down. observed is true if its status is that of its spec.
+	// serving is false while the source starts, fails over or is down. observed is true if its status is
+	// that of its spec.
 	serving, observed bool
 	// status points into the resource.
 	status **v1alpha1.RestoreTestStatus
@@ -31,12 +32,14 @@ type source struct {
 func sourceOf(o client.Object) source {
 	s := source{Server: desired.For(o), annotations: o.GetAnnotations()}
 	shown := s.Status()
-	s.status, s.conditions, s.backups = s.StatusFields().RestoreTest, shown.Conditions, *cmp.Or(shown.Backup, &v1alpha1.BackupStatus{})
+	s.status, s.conditions, s.backups = s.StatusFields().RestoreTest, shown.Conditions,
+		*cmp.Or(shown.Backup, &v1alpha1.BackupStatus{})
 	s.primary, s.epoch = s.Grant()
 	s.serving, s.observed = shown.Phase == v1alpha1.PhaseRunning, shown.ObservedGeneration == o.GetGeneration()
 	if s.Group != nil {
 		a := s.Group.Status.Authority
-		s.serving = (shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded) && (a == nil || a.Operation == nil)
+		s.serving = (shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded) &&
+			(a == nil || a.Operation == nil)
 	}
 	if s.managed() {
 		s.policy = *s.Spec.Backup.Effective().RestoreTest
@@ -71,7 +74,8 @@ func (s source) hindrance() string {
 
 // rejection returns what the operator or the API server refuses of a server's spec, or "".
 func rejection(conditions []metav1.Condition) string {
-	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil && c.Reason == v1alpha1.ReasonInvalidSpec {
+	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil &&
+		c.Reason == v1alpha1.ReasonInvalidSpec {
 		return c.Message
 	}
 	return ""

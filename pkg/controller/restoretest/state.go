@@ -63,7 +63,12 @@ func (s state) lasts(why string) bool {
 }
 
 func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
-	s.Last = &v1alpha1.RestoreTestResult{Result: outcome, Message: shorten(message), StartedAt: s.Current.StartedAt, CompletedAt: s.now}
+	s.Last = &v1alpha1.RestoreTestResult{
+		Result:      outcome,
+		Message:     shorten(message),
+		StartedAt:   s.Current.StartedAt,
+		CompletedAt: s.now,
+	}
 	s.Current = nil
 	switch outcome {
 	case v1alpha1.RestoreTestSucceeded:
@@ -117,13 +122,17 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 		return
 	}
 	if restore.StartedAt != nil && restore.CompletedAt != nil {
-		s.Rate = &v1alpha1.RestoreRate{Bytes: bytes, Seconds: max(int64(restore.CompletedAt.Sub(restore.StartedAt.Time).Seconds()), 1)}
+		s.Rate = &v1alpha1.RestoreRate{
+			Bytes:   bytes,
+			Seconds: max(int64(restore.CompletedAt.Sub(restore.StartedAt.Time).Seconds()), 1),
+		}
 	}
 	tested := humanize.Count(len(s.Current.Databases), "database")
 	if n, all := len(s.Current.Databases), int(s.Current.TotalDatabases); n < all {
 		tested = fmt.Sprintf("%d of %s", n, humanize.Count(all, "database"))
 	}
-	s.end(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s", tested, humanize.Size(bytes), list("; without a marker: ", unmarked)))
+	s.end(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
+		tested, humanize.Size(bytes), list("; without a marker: ", unmarked)))
 }
 
 // list returns the first names after a label, or "" if there are none.

@@ -21,7 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// prepare chooses the databases, has them marked, and creates the instance. The status has the marks before the instance exists.
+// prepare chooses the databases, has them marked, and creates the instance. The status has the marks
+// before the instance exists.
 func (p *pass) prepare(ctx context.Context) error {
 	why, err := p.inTheWay(ctx)
 	if err != nil {
@@ -46,7 +47,8 @@ func (p *pass) prepare(ctx context.Context) error {
 	return nil
 }
 
-// inTheWay names an object that has the name of one of the test's, or returns "". The test never uses or deletes what it has not created.
+// inTheWay names an object that has the name of one of the test's, or returns "". The test never uses or
+// deletes what it has not created.
 func (p *pass) inTheWay(ctx context.Context) (string, error) {
 	if p.instance != nil {
 		return "waiting for instance " + p.instance.Name + " to be deleted", nil
@@ -79,7 +81,11 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	l := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
 	if p.source.Spec.Backup.RecoveryPublicKey == "" {
 		var key corev1.Secret
-		if err := p.Read(ctx, client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)}, &key); client.IgnoreNotFound(err) != nil {
+		if err := p.Read(
+			ctx,
+			client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)},
+			&key,
+		); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read the Secret of the recovery key: %w", err)
 		}
 		l.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
@@ -136,7 +142,9 @@ func (p *pass) watch(ctx context.Context) error {
 		p.enter(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
 	}
 	var pod corev1.Pod
-	if err := p.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, &pod); client.IgnoreNotFound(err) != nil {
+	if err := p.Get(
+		ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, &pod,
+	); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read pod %s: %w", i.ReplicaName(), err)
 	}
 	switch rejected := rejection(i.Status.Conditions); {
@@ -166,7 +174,11 @@ func (p *pass) followRestore(ctx context.Context, i *v1alpha1.SQLServerInstance)
 		p.Current.TroubleSince = nil
 		// Percentages are rounded, because each change is a write of the source's status.
 		p.reach(100 * r.Bytes / max(r.TotalBytes, 1))
-		p.say("restoring %s (%d%%)", humanize.Count(len(p.Current.Databases), "database"), 10*r.Bytes/max(r.TotalBytes, 1)*10)
+		p.say(
+			"restoring %s (%d%%)",
+			humanize.Count(len(p.Current.Databases), "database"),
+			10*r.Bytes/max(r.TotalBytes, 1)*10,
+		)
 	case r.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
 		p.tellSource(ctx)
 		p.enter(v1alpha1.RestoreTestChecking, checking)
@@ -178,7 +190,9 @@ func (p *pass) followRestore(ctx context.Context, i *v1alpha1.SQLServerInstance)
 
 // final reports whether waiting cannot remove what blocks a restore.
 func final(r *v1alpha1.ServerRestoreStatus) bool {
-	return r.Reason == v1alpha1.ReasonServerRestoreBlocked && r.Obstacle != "" && r.Obstacle != string(backup.ObstacleStore)
+	return r.Reason == v1alpha1.ReasonServerRestoreBlocked &&
+		r.Obstacle != "" &&
+		r.Obstacle != string(backup.ObstacleStore)
 }
 
 // tellSource has the source check its files now. If this fails, its own schedule finds what is missing.
@@ -224,14 +238,27 @@ func (p *pass) askSource(ctx context.Context, t ag.ProofTask) (ag.TaskAnswer, er
 	return p.ask(ctx, p.source.Server, p.source.primary, p.source.epoch, t)
 }
 
-// ask sends a task to a replica. The error is a sentence for the status. An answer that is neither running nor done has an error.
-func (p *pass) ask(ctx context.Context, s desired.Server, replica string, epoch int64, t ag.ProofTask) (ag.TaskAnswer, error) {
+// ask sends a task to a replica. The error is a sentence for the status. An answer that is neither
+// running nor done has an error.
+func (p *pass) ask(
+	ctx context.Context,
+	s desired.Server,
+	replica string,
+	epoch int64,
+	t ag.ProofTask,
+) (ag.TaskAnswer, error) {
 	to, err := tasks.Find(ctx, p.Client, ag.Key{Namespace: s.Namespace, Name: s.Name}, replica, s.Port())
 	if err != nil || to.Pod.IP == "" {
 		return ag.TaskAnswer{}, fmt.Errorf("waiting for pod %s to run", replica)
 	}
 	a, err := tasks.Ask(ctx, p.Tasks, to,
-		ag.Task{ID: fmt.Sprintf("proof/%s/%d/%s", t.Step, epoch, desired.DigestOf(t)), Kind: ag.TaskProof, AGUID: string(s.UID), Epoch: epoch, Proof: &t})
+		ag.Task{
+			ID:    fmt.Sprintf("proof/%s/%d/%s", t.Step, epoch, desired.DigestOf(t)),
+			Kind:  ag.TaskProof,
+			AGUID: string(s.UID),
+			Epoch: epoch,
+			Proof: &t,
+		})
 	if err != nil {
 		return a, fmt.Errorf("waiting for the instance manager of %s to respond: %w", replica, err)
 	}

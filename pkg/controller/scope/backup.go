@@ -28,11 +28,12 @@ type Backup struct {
 type Encryption struct {
 	// Condition has no type if nothing was checked.
 	Condition metav1.Condition
-	// Approved is a certificate that may be used from now on, or zero. Brought is the thumbprint in the user's Secret, or "".
+	// Approved is a certificate that may be used from now on, or zero. Brought is the thumbprint in the
+	// user's Secret, or "".
 	Approved ag.NewestCertificate
 	Brought  string
-	// Plain is true if a database or a newest full backup is not encrypted as declared. AllBackups is true if every new backup and
-	// every newest full backup is encrypted, with or without TDE.
+	// Plain is true if a database or a newest full backup is not encrypted as declared. AllBackups is true if every new
+	// backup and every newest full backup is encrypted, with or without TDE.
 	Plain, AllBackups bool
 	// CertificateUse is for the field of that name in status.encryption.
 	CertificateUse string
@@ -55,6 +56,7 @@ type BackupReport struct {
 	Status     *v1alpha1.BackupStatus
 	// Answer is the state of the backup request, or nil.
 	Answer *v1alpha1.LastRequestStatus
-	// Failing is true if backups fail or cannot be checked. It is nil unless the operator must take backups of a server that has started.
+	// Failing is true if backups fail or cannot be checked. It is nil unless the operator must take
+	// backups of a server that has started.
 	Failing *bool
 }

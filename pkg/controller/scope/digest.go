@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
-// PodDigest returns the digest that a replica's pod must have; the operator replaces a pod with a different one. The resource
-// is an availability group or an instance, certificate is the replica's TLS Secret, and domain is nil
-// without Active Directory.
+// PodDigest returns the digest that a replica's pod must have; the operator replaces a pod with a
+// different one. The resource is an availability group or an instance, certificate is the replica's TLS
+// Secret, and domain is nil without Active Directory.
 func PodDigest(
 	resource server.Object, replica string, certificate *corev1.Secret, domain *directory.Domain,
 ) (string, error) {
@@ -39,14 +39,14 @@ func PodDigest(
 	return sc.PodDigest(replica), nil
 }
 
-// PodDigest returns the digest of everything that a new pod of the replica would be created from. Load the configuration and
-// note the replica's certificate first.
+// PodDigest returns the digest of everything that a new pod of the replica would be created from. Load the
+// configuration and note the replica's certificate first.
 func (s *Scope) PodDigest(replica string) string {
 	return s.Server.Digest(replica, s.RestartDigest(replica))
 }
 
-// RestartDigest returns the digest of the inputs outside the pod's spec whose change requires a restart: the instance manager's
-// startup settings and the certificate.
+// RestartDigest returns the digest of the inputs outside the pod's spec whose change requires a restart: the instance
+// manager's startup settings and the certificate.
 func (s *Scope) RestartDigest(replica string) string { return s.ConfigDigest + s.Certificates[replica] }
 
 // NoteCertificate records a replica's server certificate, on which its pod's digest depends. Both arguments are PEM.
@@ -57,10 +57,10 @@ func (s *Scope) NoteCertificate(replica string, server, authority []byte) {
 	}
 }
 
-// certificateDigest returns a value that changes when SQL Server must restart to load its certificate: for each new certificate
-// from a user, for a new name or key of a user's authority, and for new names in spec.tls.dnsNames. The renewal of an operator-issued certificate does not change it,
-// because that happens long before expiry and any later restart is soon enough. Without a user's certificate or names it is "",
-// as for servers of earlier releases.
+// certificateDigest returns a value that changes when SQL Server must restart to load its certificate: for each new
+// certificate from a user, for a new name or key of a user's authority, and for new names in spec.tls.dnsNames. The
+// renewal of an operator-issued certificate does not change it, because that happens long before expiry and any later
+// restart is soon enough. Without a user's certificate or names it is "", as for servers of earlier releases.
 func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string {
 	cert, err := certs.ParseCertificate(server)
 	if err != nil {
@@ -75,7 +75,9 @@ func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string 
 	}
 	var names []string
 	if spec != nil {
-		names = slices.DeleteFunc(slices.Sorted(slices.Values(spec.DNSNames)), func(n string) bool { return !slices.Contains(cert.DNSNames, n) })
+		names = slices.DeleteFunc(slices.Sorted(slices.Values(spec.DNSNames)), func(n string) bool {
+			return !slices.Contains(cert.DNSNames, n)
+		})
 	}
 	if certs.OfUsersAuthority(cert) {
 		return desired.DigestOf([]any{cert.RawIssuer, cert.AuthorityKeyId, names})

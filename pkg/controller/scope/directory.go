@@ -33,8 +33,12 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 		return
 	}
 	c := metav1.Condition{
-		Type: v1alpha1.ConditionDirectoryConfigured, ObservedGeneration: v.Meta().Generation, LastTransitionTime: metav1.NewTime(now),
-		Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: fmt.Sprintf("the pods get the keytab with key version %d", r.Status.KeyVersion),
+		Type:               v1alpha1.ConditionDirectoryConfigured,
+		ObservedGeneration: v.Meta().Generation,
+		LastTransitionTime: metav1.NewTime(now),
+		Status:             metav1.ConditionTrue,
+		Reason:             v1alpha1.ReasonAsExpected,
+		Message:            fmt.Sprintf("the pods get the keytab with key version %d", r.Status.KeyVersion),
 	}
 	if r.Fault != "" {
 		c.Status = metav1.ConditionFalse
@@ -45,13 +49,16 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 	meta.SetStatusCondition(s.Conditions, c)
 }
 
-// withoutLastKeytabs leaves out the ready pods that hold the last copies of a keytab, unless a person has requested their restart.
+// withoutLastKeytabs leaves out the ready pods that hold the last copies of a keytab, unless a person has
+// requested their restart.
 func (s *Scope) withoutLastKeytabs(names []string) []string {
 	if s.Server.Spec.ActiveDirectory == nil || s.Server.Directory != nil {
 		return names
 	}
 	left := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return workload.Ready(s.Pods[name]) && desired.MountsDirectory(s.Pods[name]) && !slices.Contains(s.Restarts, name)
+		return workload.Ready(s.Pods[name]) &&
+			desired.MountsDirectory(s.Pods[name]) &&
+			!slices.Contains(s.Restarts, name)
 	})
 	if len(left) == 0 && len(names) > 0 {
 		s.Waits = "a new pod would have no keytab"

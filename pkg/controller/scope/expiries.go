@@ -11,11 +11,11 @@ import (
 type Expiries struct {
 	// Secrets holds them by replica.
 	Secrets map[string]SecretDates
-	// Previous is when the authority's certificate before the last renewal expires. It is nil if the pass has not read the
-	// authority, and zero if there is none.
+	// Previous is when the authority's certificate before the last renewal expires. It is nil if the pass has not read
+	// the authority, and zero if there is none.
 	Previous *time.Time
-	// ServerAuthority is when the authority of spec.tls.authoritySecretName expires, and AuthorityProblem why it cannot be used. Both
-	// are zero if the pass has not read it.
+	// ServerAuthority is when the authority of spec.tls.authoritySecretName expires, and AuthorityProblem why it cannot
+	// be used. Both are zero if the pass has not read it.
 	ServerAuthority  time.Time
 	AuthorityProblem string
 	// Restarts lists the replicas that must restart to serve their renewed TDS certificate.

@@ -24,7 +24,11 @@ type Recorded struct {
 // Recorded returns the part of the stored status that concerns the image.
 func (s *Scope) Recorded() Recorded {
 	shown := s.Server.Status()
-	r := Recorded{Image: *cmp.Or(shown.Image, &v1alpha1.ImageStatus{}), Version: shown.Version, Conditions: shown.Conditions}
+	r := Recorded{
+		Image:      *cmp.Or(shown.Image, &v1alpha1.ImageStatus{}),
+		Version:    shown.Version,
+		Conditions: shown.Conditions,
+	}
 	r.Primary, _ = s.Server.Grant()
 	if g := s.Server.Group; g != nil {
 		r.Primary = images.LastPrimary(&g.Status)
@@ -45,7 +49,8 @@ func (s *Scope) ServerFor(replica string) desired.Server {
 	case previous == "":
 		return s.Server
 	case replica != r.Primary && s.unused(replica):
-		// SQL Server does not support a new replica with a newer major version. The rollout upgrades it after its seeding.
+		// SQL Server does not support a new replica with a newer major version. The rollout upgrades it
+		// after its seeding.
 		return withImage(s.Server, previous)
 	case replica != r.Primary:
 		return s.Server
@@ -72,8 +77,8 @@ func withImage(server desired.Server, image string) desired.Server {
 	return server
 }
 
-// despiteImage returns those of the replicas that can be replaced while spec.image is not accepted. Other changes wait for it,
-// so that no server restarts for half of a manifest. If that leaves none, it sets Waits.
+// despiteImage returns those of the replicas that can be replaced while spec.image is not accepted. Other changes wait
+// for it, so that no server restarts for half of a manifest. If that leaves none, it sets Waits.
 func (s *Scope) despiteImage(outdated []string) []string {
 	if !s.Image.Holds() {
 		return outdated
@@ -87,6 +92,6 @@ func (s *Scope) despiteImage(outdated []string) []string {
 	return names
 }
 
-// StoresImage reports whether the CRD has status.image and the versions of replicas. If not, writing them would be repeated in
-// every pass.
+// StoresImage reports whether the CRD has status.image and the versions of replicas. If not, writing them would be
+// repeated in every pass.
 func (s *Scope) StoresImage() bool { return !slices.Contains(s.MissingFields, "status.image") }

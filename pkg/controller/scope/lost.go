@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// LostVolume is a replica whose copy of the databases is lost, or is on a volume that is being deleted. While a replica has
-// one, neither a pod nor a PVC of its data or log volume is created for it, and no rollout replaces its pod.
+// LostVolume is a replica whose copy of the databases is lost, or is on a volume that is being deleted. While a replica
+// has one, neither a pod nor a PVC of its data or log volume is created for it, and no rollout replaces its pod.
 type LostVolume struct {
 	v1alpha1.LostVolume
 	// Remains are the PVCs of the copy that must still be deleted before the replica can get new ones.
@@ -44,14 +44,16 @@ func (l *LostVolume) Message() string {
 	return what + ". " + l.Next
 }
 
-// Withholds reports whether a missing PVC of this kind must not be created now. Once a server has run, an empty data or log
-// volume needs the explicit finding that the replica may start empty.
+// Withholds reports whether a missing PVC of this kind must not be created now. Once a server has run, an empty data or
+// log volume needs the explicit finding that the replica may start empty.
 func (s *Scope) Withholds(replica string, kind v1alpha1.VolumeKind) bool {
-	return Started(s.Server) && !slices.Contains(s.StartsEmpty, replica) && (kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog)
+	return Started(s.Server) &&
+		!slices.Contains(s.StartsEmpty, replica) &&
+		(kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog)
 }
 
-// withoutLost returns the replicas that have no lost volume. Deleting the pod of another one would complete the deletion of its
-// PVC. If none is left, it sets Waits.
+// withoutLost returns the replicas that have no lost volume. Deleting the pod of another one would complete the
+// deletion of its PVC. If none is left, it sets Waits.
 func (s *Scope) withoutLost(replicas []string) []string {
 	rest := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
 	if len(rest) == 0 && len(replicas) > 0 {
@@ -60,7 +62,8 @@ func (s *Scope) withoutLost(replicas []string) []string {
 	return rest
 }
 
-// explainedByLoss reports whether a pod's fault only follows from the loss of its volume, so that its remedy would mislead.
+// explainedByLoss reports whether a pod's fault only follows from the loss of its volume, so that its
+// remedy would mislead.
 func (s *Scope) explainedByLoss(replica, reason string) bool {
 	return s.Lost[replica] != nil && (reason == v1alpha1.ReasonVolumePending || reason == v1alpha1.ReasonUnschedulable)
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// restartSettings are the settings that an instance manager reads only at startup and that the pod's digest does not already
-// cover.
+// restartSettings are the settings that an instance manager reads only at startup and that the pod's
+// digest does not already cover.
 type restartSettings struct {
 	Health  config.Health  `json:"health"`
 	PreStop config.PreStop `json:"preStop"`
 	Commit  config.Commit  `json:"commit"`
 }
 
-// LoadGroupConfig builds the instance managers' configuration file for a group and stores it in the scope. Invalid settings
-// become problems in the scope.
+// LoadGroupConfig builds the instance managers' configuration file for a group and stores it in the scope. Invalid
+// settings become problems in the scope.
 func LoadGroupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *Scope) error {
 	return useConfig(config.ForGroup(g, sc.Server.MemoryLimitMB()), sc)
 }
@@ -32,15 +32,25 @@ func LoadInstanceConfig(i *v1alpha1.SQLServerInstance, sc *Scope) error {
 
 func useConfig(c config.Config, sc *Scope) error {
 	if _, leftOut := config.UsableSettings(sc.Server.Spec.MSSQLConf); len(leftOut) > 0 {
-		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "settings that have no effect: " + strings.Join(leftOut, "; ")})
+		sc.AddProblem(Problem{
+			Reason:  v1alpha1.ReasonInvalidSpec,
+			Message: "settings that have no effect: " + strings.Join(leftOut, "; "),
+		})
 	}
 	if own := variables(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
-		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
-			": the operator sets the variables that identify a pod. Remove them, or choose other names"})
+		sc.AddProblem(Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
+				": the operator sets the variables that identify a pod. Remove them, or choose other names",
+		})
 	}
 	if unread := variables(sc.Server.Spec.AdditionalEnvVars, ofEntryPoint); len(unread) > 0 {
-		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
-			" have no effect, because the instance manager replaces the image's entry point, which reads them. List databases in spec.databases, and create logins with T-SQL"})
+		sc.AddProblem(Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
+				" have no effect, because the instance manager replaces the image's entry point, which reads them. " +
+				"List databases in spec.databases, and create logins with T-SQL",
+		})
 	}
 	text, err := c.Encode()
 	if err != nil {
@@ -57,13 +67,16 @@ func useConfig(c config.Config, sc *Scope) error {
 	return nil
 }
 
-// TimingOutdated reports whether the pod's instance manager must restart to get the timing of the spec. The pod's digest cannot
-// tell: a container that restarts reads the file again, and a new pod may still find the old one.
+// TimingOutdated reports whether the pod's instance manager must restart to get the timing of the spec. The pod's
+// digest cannot tell: a container that restarts reads the file again, and a new pod may still find the old one.
 func (s *Scope) TimingOutdated(pod *corev1.Pod) bool {
 	r := s.Measured.Find(pod.Name)
 	want := s.settings.Timing.AG()
 	// A manager with a longer timing knows a later spec than this pass does.
-	return r != nil && r.Manager.PodUID == string(pod.UID) && r.Manager.OtherTiming(want) && want.Longest(r.Manager.Timing) == want
+	return r != nil &&
+		r.Manager.PodUID == string(pod.UID) &&
+		r.Manager.OtherTiming(want) &&
+		want.Longest(r.Manager.Timing) == want
 }
 
 // variables returns the names of the environment variables that match.

@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// NoteManager records the collation and edition of a server, and the problems with its settings or node that its instance manager reports.
+// NoteManager records the collation and edition of a server, and the problems with its settings or node that its
+// instance manager reports.
 func (s *Scope) NoteManager(replica string, m ag.Manager) {
 	if s.collations == nil {
 		s.collations = map[string]string{}
@@ -17,7 +18,11 @@ func (s *Scope) NoteManager(replica string, m ag.Manager) {
 	s.collations[replica], s.managers[replica] = m.Collation, m
 	if text := s.strayFiles(replica, m); text != "" {
 		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
-		s.Problems = slices.Insert(s.Problems, 0, Problem{Reason: v1alpha1.ReasonFilesOutsideVolumes, Replica: replica, Message: text})
+		s.Problems = slices.Insert(s.Problems, 0, Problem{
+			Reason:  v1alpha1.ReasonFilesOutsideVolumes,
+			Replica: replica,
+			Message: text,
+		})
 	}
 	if m.Product != nil {
 		s.editions[replica] = m.Product.Edition

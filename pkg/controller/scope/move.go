@@ -17,5 +17,7 @@ type Move struct {
 // NoteMove records the state. While a move is in progress, no person needs to confirm that the old server has stopped.
 func (s *Scope) NoteMove(m Move) {
 	s.Move = m
-	s.Problems = slices.DeleteFunc(s.Problems, func(p Problem) bool { return m.Step != "" && p.Reason == v1alpha1.ReasonEndNotProven })
+	s.Problems = slices.DeleteFunc(s.Problems, func(p Problem) bool {
+		return m.Step != "" && p.Reason == v1alpha1.ReasonEndNotProven
+	})
 }

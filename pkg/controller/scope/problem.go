@@ -16,8 +16,8 @@ type Problem struct {
 	Message string
 }
 
-// ProblemText joins the messages of the problems for a condition. Each message appears once, after the names of the affected
-// replicas. The text is truncated after 1024 bytes.
+// ProblemText joins the messages of the problems for a condition. Each message appears once, after the names of the
+// affected replicas. The text is truncated after 1024 bytes.
 func ProblemText(problems []Problem) string {
 	const most = 1024
 	var messages []string

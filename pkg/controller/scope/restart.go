@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// GroupRestart returns the restart request in the group's annotation, or nil if there is none or it has a final result. The
-// inputs phase reports an annotation that cannot be parsed.
+// GroupRestart returns the restart request in the group's annotation, or nil if there is none or it has a final result.
+// The inputs phase reports an annotation that cannot be parsed.
 func GroupRestart(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
 	r := server.Of(g).Pending()
 	if r == nil || r.Kind != v1alpha1.RequestRestart {
@@ -21,8 +21,8 @@ func GroupRestart(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
 	return r
 }
 
-// RestartRefusal returns why a restart request is refused, or nil. The request's expected primary is checked only until the
-// restart has begun, because the restart itself moves the primary.
+// RestartRefusal returns why a restart request is refused, or nil. The request's expected primary is checked only until
+// the restart has begun, because the restart itself moves the primary.
 func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGroup) *Problem {
 	if order == nil {
 		return nil
@@ -36,17 +36,26 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 	}
 	for _, f := range fenced {
 		if order.Target == f.Replica {
-			return &Problem{Reason: v1alpha1.ReasonReplicaFenced, Message: f.Replica + " is fenced, so its server stays stopped"}
+			return &Problem{
+				Reason:  v1alpha1.ReasonReplicaFenced,
+				Message: f.Replica + " is fenced, so its server stays stopped",
+			}
 		}
 		if order.Target == "" && slices.Contains(g.ReplicaNames(), f.Replica) {
-			return &Problem{Reason: v1alpha1.ReasonReplicaFenced, Message: f.Replica + " is fenced, and the others cannot be restarted one at a time without it"}
+			return &Problem{
+				Reason:  v1alpha1.ReasonReplicaFenced,
+				Message: f.Replica + " is fenced, and the others cannot be restarted one at a time without it",
+			}
 		}
 	}
 	if last := g.Status.LastRequest; last != nil && last.ID == order.ID {
 		return nil
 	}
 	if p := g.Status.PrimaryReplica; order.ExpectedPrimary != "" && p != "" && p != order.ExpectedPrimary {
-		return &Problem{Reason: ag.ReasonStaleView, Message: fmt.Sprintf("the primary is %s, not %s", p, order.ExpectedPrimary)}
+		return &Problem{
+			Reason:  ag.ReasonStaleView,
+			Message: fmt.Sprintf("the primary is %s, not %s", p, order.ExpectedPrimary),
+		}
 	}
 	return nil
 }
@@ -67,8 +76,9 @@ func RestartID(order *v1alpha1.Request) string {
 	return order.ID
 }
 
-// InstanceRestart returns the restart request in the instance's annotation, or nil. It also returns a completed request, so
-// that every later pod carries its ID and is not restarted again. The inputs phase reports an annotation that cannot be parsed.
+// InstanceRestart returns the restart request in the instance's annotation, or nil. It also returns a completed
+// request, so that every later pod carries its ID and is not restarted again. The inputs phase reports an annotation
+// that cannot be parsed.
 func InstanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
 	r := server.Request(i)
 	if r == nil || r.Kind != v1alpha1.RequestRestart || (r.Target != "" && r.Target != i.ReplicaName()) {

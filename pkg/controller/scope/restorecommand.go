@@ -9,15 +9,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// RestoreAdvice says how a resource of which no copy is left gets its data back. The command creates another resource beside
-// it, so that running it destroys nothing.
+// RestoreAdvice says how a resource of which no copy is left gets its data back. The command creates another resource
+// beside it, so that running it destroys nothing.
 func RestoreAdvice(s desired.Server) string {
-	more := "Other ways, such as a retained PersistentVolume or an empty start: " + advice.Explain(v1alpha1.ReasonVolumeLost)
+	more := "Other ways, such as a retained PersistentVolume or an empty start: " +
+		advice.Explain(v1alpha1.ReasonVolumeLost)
 	if !s.Spec.Backup.Managed() || s.Spec.Backup.Store == nil {
 		return "The operator has taken no backups of it; restore your own into a new server. " + more
 	}
 	// The flag is not part of the command, because the plugin of 0.3.0 does not know it.
-	return "Restore a backup: " + restoreCommand(s) + "\nTo back it up to the same store, add --backup-same-store. " + more
+	return "Restore a backup: " + restoreCommand(s) + "\nTo back it up to the same store, add --backup-same-store. " +
+		more
 }
 
 func restoreCommand(s desired.Server) string {
@@ -57,7 +59,9 @@ func restoreCommand(s desired.Server) string {
 		flag("restore-region", store.S3.Region)
 		flag("restore-addressing-style", store.S3.AddressingStyle)
 	case store.Azure != nil:
-		flag("restore-from", strings.TrimRight(strings.TrimRight(store.Azure.ContainerURL, "/")+"/"+strings.Trim(store.Azure.Prefix, "/"), "/"))
+		flag("restore-from", strings.TrimRight(
+			strings.TrimRight(store.Azure.ContainerURL, "/")+"/"+strings.Trim(store.Azure.Prefix, "/"), "/",
+		))
 	}
 	secret, ca := store.References()
 	if secret != nil {

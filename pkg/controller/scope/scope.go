@@ -19,7 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Scope holds the findings of one pass over one resource, and when to run the next pass. It is not safe for concurrent use.
+// Scope holds the findings of one pass over one resource, and when to run the next pass. It is not safe
+// for concurrent use.
 type Scope struct {
 	Server   desired.Server
 	Resource server.Object
@@ -27,8 +28,8 @@ type Scope struct {
 	collations, editions map[string]string
 	// managers holds the status of each instance manager.
 	managers map[string]ag.Manager
-	// Config is the instance manager's configuration file, or "" if that cannot be built. ConfigDigest is a hash of the settings
-	// in it that require a restart.
+	// Config is the instance manager's configuration file, or "" if that cannot be built. ConfigDigest is a hash of the
+	// settings in it that require a restart.
 	Config       string
 	ConfigDigest string
 	// settings is what Config holds.
@@ -42,16 +43,18 @@ type Scope struct {
 	Expiries Expiries
 	// issued holds when each replica's certificate was issued, and Services when each Service was created.
 	issued, Services map[string]time.Time
-	// Measured has the status of the instance managers from before the phases, for the use of the volumes. It may be empty.
+	// Measured has the status of the instance managers from before the phases, for the use of the
+	// volumes. It may be empty.
 	Measured ag.Snapshot
 	// Paused is true if the resource is paused: the pass reads its objects but does not change them.
 	// PauseAsked is also true while the pause waits for a replica to come back.
 	Paused, PauseAsked bool
-	// Problems lists the faults that a person must fix. Fatal is true if a problem or an error blocks the creation of pods.
+	// Problems lists the faults that a person must fix. Fatal is true if a problem or an error blocks the
+	// creation of pods.
 	Problems []Problem
 	Fatal    bool
-	// HasPassword is true if a server may already have a password of sa. GenerateSA is true if none has, and the operator must
-	// generate one.
+	// HasPassword is true if a server may already have a password of sa. GenerateSA is true if none has, and the
+	// operator must generate one.
 	HasPassword, GenerateSA bool
 	// SAPasswordFlaw is the message for a password of sa that works only with an invisible character, or "".
 	SAPasswordFlaw string
@@ -64,8 +67,8 @@ type Scope struct {
 	// Pods and Claims hold the existing pods and data PVCs, by replica.
 	Pods   map[string]*corev1.Pod
 	Claims map[string]*corev1.PersistentVolumeClaim
-	// Lost holds the replicas whose volumes are lost. Releasing lists those whose pods hold a tempdb or backup PVC that is being
-	// deleted.
+	// Lost holds the replicas whose volumes are lost. Releasing lists those whose pods hold a tempdb or
+	// backup PVC that is being deleted.
 	Lost      map[string]*LostVolume
 	Releasing []string
 	// StartsEmpty lists the replicas that may get empty volumes, because they are seeded from another replica.
@@ -77,7 +80,8 @@ type Scope struct {
 	CannotGrow []Problem
 	// otherClaims holds the other PVCs, by name; see Claim.
 	otherClaims map[string]*corev1.PersistentVolumeClaim
-	// VolumeRemarks describes the PVCs that are larger than the spec asks, and those of volumes that were removed from it.
+	// VolumeRemarks describes the PVCs that are larger than the spec asks, and those of volumes that were
+	// removed from it.
 	VolumeRemarks []string
 	// VolumeNotes holds, by VolumeName, why a volume cannot grow or what the expansion is waiting for.
 	VolumeNotes map[string]string
@@ -109,18 +113,25 @@ type Scope struct {
 	MissingFields   []string
 	DefinitionKnown bool
 
-	// RequeueAfter is the shortest delay passed to Requeue or Poll, and Due the shortest passed to Requeue. Without one, they are zero.
+	// RequeueAfter is the shortest delay passed to Requeue or Poll, and Due the shortest passed to
+	// Requeue. Without one, they are zero.
 	RequeueAfter, Due time.Duration
 }
 
 // New returns an empty Scope for one pass over the resource.
 func New(s desired.Server, obj server.Object) *Scope {
 	return &Scope{
-		Server: s, Resource: obj,
-		Paused: running.Paused(server.Of(obj)), PauseAsked: obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
-		Certificates: map[string]string{}, issued: map[string]time.Time{}, Services: map[string]time.Time{},
-		Pods: map[string]*corev1.Pod{}, Claims: map[string]*corev1.PersistentVolumeClaim{}, VolumeNotes: map[string]string{},
-		Lost: map[string]*LostVolume{},
+		Server:       s,
+		Resource:     obj,
+		Paused:       running.Paused(server.Of(obj)),
+		PauseAsked:   obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
+		Certificates: map[string]string{},
+		issued:       map[string]time.Time{},
+		Services:     map[string]time.Time{},
+		Pods:         map[string]*corev1.Pod{},
+		Claims:       map[string]*corev1.PersistentVolumeClaim{},
+		VolumeNotes:  map[string]string{},
+		Lost:         map[string]*LostVolume{},
 	}
 }
 
@@ -161,9 +172,9 @@ func (s *Scope) AddGrowing(name, how string) {
 	s.Growing = append(s.Growing, name+" "+how)
 }
 
-// Replaceable returns the outdated replicas whose pods may be replaced. While the Secret of sa is lost, ready pods hold the
-// last copies of the password, so they are replaced only if a person has requested their restart. If that leaves none, it sets
-// Waits.
+// Replaceable returns the outdated replicas whose pods may be replaced. While the Secret of sa is lost,
+// ready pods hold the last copies of the password, so they are replaced only if a person has requested
+// their restart. If that leaves none, it sets Waits.
 func (s *Scope) Replaceable() []string {
 	outdated := s.withoutLastKeytabs(s.despiteImage(s.Outdated))
 	if s.LostSecret == "" {
@@ -178,10 +189,19 @@ func (s *Scope) Replaceable() []string {
 	return s.withoutLost(names)
 }
 
-// Running returns what the servers currently run with, from which package ignoredsettings finds the settings that have no
-// effect.
+// Running returns what the servers currently run with, from which package ignoredsettings finds the
+// settings that have no effect.
 func (s *Scope) Running() ignoredsettings.Running {
-	return ignoredsettings.Running{Server: s.Server, Pods: s.Pods, Outdated: s.Outdated, Issued: s.issued, Services: s.Services, Collations: s.collations, Editions: s.editions, Managers: s.managers}
+	return ignoredsettings.Running{
+		Server:     s.Server,
+		Pods:       s.Pods,
+		Outdated:   s.Outdated,
+		Issued:     s.issued,
+		Services:   s.Services,
+		Collations: s.collations,
+		Editions:   s.editions,
+		Managers:   s.managers,
+	}
 }
 
 // Drained reports whether the pod of a replica is on a node that is being drained.
@@ -232,11 +252,16 @@ func (s *Scope) ReplaceReason(replica string) string {
 func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 	s.LostSecret = secret
 	s.Requeue(InputRecheck)
-	s.AddProblem(Problem{Reason: reason, Message: fmt.Sprintf(
-		"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, but rollouts wait. %s", secret, what, remedy)})
+	s.AddProblem(Problem{
+		Reason: reason,
+		Message: fmt.Sprintf(
+			"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, "+
+				"but rollouts wait. %s", secret, what, remedy),
+	})
 }
 
 // Started reports whether a server of the resource has ever run successfully.
 func Started(s desired.Server) bool {
-	return (s.Group != nil && s.Group.Status.InitializationComplete) || (s.Instance != nil && s.Instance.Status.Version != "")
+	return (s.Group != nil && s.Group.Status.InitializationComplete) ||
+		(s.Instance != nil && s.Instance.Status.Version != "")
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// strayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance manager lists
-// none, and passes on every setting, so there the spec decides.
+// strayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance
+// manager lists none, and passes on every setting, so there the spec decides.
 func (s *Scope) strayFiles(replica string, m ag.Manager) string {
 	const shown = 5
 	if files := m.StrayFiles; len(files) > 0 {
@@ -22,7 +22,8 @@ func (s *Scope) strayFiles(replica string, m ag.Manager) string {
 		if len(files) > shown {
 			text += " and others"
 		}
-		return fmt.Sprintf("these files of databases are on no persistent volume, and are lost with the pod: %s. Back the databases up, and move the files to /var/opt/mssql/data", text)
+		return fmt.Sprintf("these files of databases are on no persistent volume, and are lost with the pod: %s. "+
+			"Back the databases up, and move the files to /var/opt/mssql/data", text)
 	}
 	pod := s.Pods[replica]
 	if pod == nil || m.Reach != ag.ReachOK || m.Level >= ag.LevelDayTwo {
@@ -31,7 +32,9 @@ func (s *Scope) strayFiles(replica string, m ag.Manager) string {
 	settings, _ := config.UsableSettings(s.Server.Spec.MSSQLConf)
 	for _, l := range config.Locations() {
 		if path := settings[l.Setting]; mountsOf(pod).Loses(path) {
-			return fmt.Sprintf("%s in mssqlConf is %s, which is on no persistent volume. Move the files that are there before you remove the setting, because they are lost with the pod. The view sys.master_files lists those of databases",
+			return fmt.Sprintf("%s in mssqlConf is %s, which is on no persistent volume. "+
+				"Move the files that are there before you remove the setting, because they are lost with the pod. "+
+				"The view sys.master_files lists those of databases",
 				l.Setting, path)
 		}
 	}
@@ -46,7 +49,9 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 			continue
 		}
 		for _, m := range c.VolumeMounts {
-			mounts[m.MountPath] = !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == m.Name && v.EmptyDir != nil })
+			mounts[m.MountPath] = !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+				return v.Name == m.Name && v.EmptyDir != nil
+			})
 		}
 	}
 	return mounts
@@ -59,8 +64,10 @@ func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.
 		return !s.mayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
 	})
 	if len(left) == 0 && len(replicas) > 0 {
-		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. To restart anyway: %s",
-			strings.Join(replicas, ", "), advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replicas[len(replicas)-1]))
+		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. "+
+			"To restart anyway: %s",
+			strings.Join(replicas, ", "),
+			advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replicas[len(replicas)-1]))
 	}
 	return left
 }

@@ -16,7 +16,10 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 	g.Name = "demo"
 	g.Namespace = "prod"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Spec.MSSQLConf = map[string]string{"filelocation.defaultdatadir": "/var/opt/mssql/d", "filelocation.defaultLogDir": "/tmp/logs"}
+	g.Spec.MSSQLConf = map[string]string{
+		"filelocation.defaultdatadir": "/var/opt/mssql/d",
+		"filelocation.defaultLogDir":  "/tmp/logs",
+	}
 	managers := map[string]ag.Manager{
 		"demo-0": {Reach: ag.ReachOK, Level: ag.LevelDayTwo, StrayFiles: []string{"/tmp/a.mdf"}},
 		"demo-1": {Reach: ag.ReachOK, Level: ag.LevelLogins},
@@ -28,15 +31,19 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		sc.Pods[name] = sc.Server.Pod(name, desired.PodOptions{})
 		sc.NoteManager(name, managers[name])
 	}
-	if p := sc.Problems; len(p) != 3 || p[0].Reason != v1alpha1.ReasonFilesOutsideVolumes || !strings.Contains(p[1].Message, "/tmp/a.mdf") ||
-		p[0].Replica != "demo-1" || !strings.Contains(p[0].Message, "/tmp/logs") {
+	if p := sc.Problems; len(p) != 3 ||
+		p[0].Reason != v1alpha1.ReasonFilesOutsideVolumes ||
+		!strings.Contains(p[1].Message, "/tmp/a.mdf") ||
+		p[0].Replica != "demo-1" ||
+		!strings.Contains(p[0].Message, "/tmp/logs") {
 		t.Errorf("%+v", p)
 	}
 	of := func(name string) ag.Manager { return managers[name] }
 	if got := sc.SparingFiles(sc.Server.Replicas, of); !slices.Equal(got, []string{"demo-2"}) || sc.Waits != "" {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}
-	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 || !strings.Contains(sc.Waits, "kubectl mssql restart demo demo-0 -n prod") {
+	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 ||
+		!strings.Contains(sc.Waits, "kubectl mssql restart demo demo-0 -n prod") {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}
 	sc.Restarts = []string{"demo-0"}

@@ -45,7 +45,12 @@ func (p pass) blocked(reason, message string) *v1alpha1.ServerRestoreStatus {
 func (p pass) now() *metav1.Time { return new(metav1.NewTime(p.Clock.Now())) }
 
 func (p pass) skipped(message string) *v1alpha1.ServerRestoreStatus {
-	return &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreSkipped, Reason: v1alpha1.ReasonRestoreSkipped, Message: message, CompletedAt: p.now()}
+	return &v1alpha1.ServerRestoreStatus{
+		Phase:       v1alpha1.ServerRestoreSkipped,
+		Reason:      v1alpha1.ReasonRestoreSkipped,
+		Message:     message,
+		CompletedAt: p.now(),
+	}
 }
 
 func (p pass) hasData(replica string) *v1alpha1.ServerRestoreStatus {
@@ -55,7 +60,8 @@ func (p pass) hasData(replica string) *v1alpha1.ServerRestoreStatus {
 // told converts the report of the first replica into a status.
 func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	s := p.status
-	if (r.Total > 0 || r.Standby != nil) && !slices.ContainsFunc(r.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }) {
+	if (r.Total > 0 || r.Standby != nil) &&
+		!slices.ContainsFunc(r.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }) {
 		p.record(r)
 	}
 	if len(r.Obstacles) > 0 {
@@ -66,17 +72,24 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		if s.Phase == v1alpha1.ServerRestorePending {
 			return p.hasData(p.first())
 		}
-		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fmt.Sprintf("the volume of %s has data, but no record of this restore. To use that data as it is: %s", p.first(), p.removal()))
+		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fmt.Sprintf(
+			"the volume of %s has data, but no record of this restore. To use that data as it is: %s",
+			p.first(), p.removal(),
+		))
 	case backup.RecoveryEmpty:
 		if s.Phase == v1alpha1.ServerRestoreJoining {
-			s.Notes = append([]string{"the volume of " + p.first() + " was replaced before all databases had joined the group"}, s.Notes[:min(len(s.Notes), mostNotes-1)]...)
+			s.Notes = append(
+				[]string{"the volume of " + p.first() + " was replaced before all databases had joined the group"},
+				s.Notes[:min(len(s.Notes), mostNotes-1)]...,
+			)
 			return p.restored(v1alpha1.ServerRestoreDone)
 		}
 		return p.skipped("spec.restoreFrom was removed before anything was restored")
 	case backup.RecoveryIncomplete:
 		return p.blocked(v1alpha1.ReasonRestoreIncomplete, fmt.Sprintf(
 			"%d of %s restored, but not %s. To try again: %s. To continue without them: %s",
-			s.RestoredDatabases, humanize.Count(s.TotalDatabases, "database"), failures(s), advice.On(p.server.Namespace, "pod", p.first()).Delete(), p.removal()))
+			s.RestoredDatabases, humanize.Count(s.TotalDatabases, "database"), failures(s),
+			advice.On(p.server.Namespace, "pod", p.first()).Delete(), p.removal()))
 	case backup.RecoveryJoining:
 		return p.restored(v1alpha1.ServerRestoreJoining)
 	case backup.RecoveryDone:
@@ -85,7 +98,8 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		if r.Standby != nil {
 			return p.standing(r)
 		}
-		return working(s, cmp.Or(r.Step, fmt.Sprintf("restoring %s from archive %s to %s", humanize.Count(s.TotalDatabases, "database"), s.Archive, s.RestoredTo)))
+		return working(s, cmp.Or(r.Step, fmt.Sprintf("restoring %s from archive %s to %s",
+			humanize.Count(s.TotalDatabases, "database"), s.Archive, s.RestoredTo)))
 	case backup.RecoveryPlanning:
 	}
 	return p.waiting(errors.New(r.Step))
@@ -97,12 +111,21 @@ func (p pass) record(r backup.RecoveryReport) {
 	if s.Phase == v1alpha1.ServerRestorePending {
 		s.Phase = v1alpha1.ServerRestoreRunning
 	}
-	s.Archive, s.RestoredTo, s.StartedAt = r.Archive, moment(r.Until), new(metav1.NewTime(r.Started.Truncate(time.Second)))
-	s.Bytes, s.TotalBytes, s.RestoredDatabases, s.TotalDatabases = r.Bytes, r.TotalBytes, int32(r.Restored), int32(r.Total) //nolint:gosec // at most 32,767
+	s.Archive, s.RestoredTo, s.StartedAt = r.Archive, moment(r.Until),
+		new(metav1.NewTime(r.Started.Truncate(time.Second)))
+	s.Bytes, s.TotalBytes, s.RestoredDatabases, s.TotalDatabases = r.Bytes, r.TotalBytes, int32(
+		r.Restored,
+	), int32(
+		r.Total,
+	) //nolint:gosec // at most 32,767
 	s.Databases, s.Notes, s.Standby = nil, nil, standbyStatus(r.Standby)
 	for _, d := range r.Databases[:min(len(r.Databases), v1alpha1.MostRestoredDatabases)] {
 		s.Databases = append(s.Databases, v1alpha1.RestoredDatabase{
-			Name: d.Name, State: string(d.State), Percent: int32(d.Percent), RestoredTo: moment(d.Until), Message: humanize.Shorten(d.Message, mostText), //nolint:gosec // at most 100
+			Name:       d.Name,
+			State:      string(d.State),
+			Percent:    int32(d.Percent),
+			RestoredTo: moment(d.Until),
+			Message:    humanize.Shorten(d.Message, mostText), //nolint:gosec // at most 100
 		})
 	}
 	for _, note := range r.Notes[:min(len(r.Notes), mostNotes)] {
@@ -114,7 +137,8 @@ func (p pass) restored(phase v1alpha1.ServerRestorePhase) *v1alpha1.ServerRestor
 	s := p.status
 	s.Phase = phase
 	s.Reason = v1alpha1.ReasonServerRestored
-	s.Message = fmt.Sprintf("restored %s from archive %s to %s", humanize.Count(s.RestoredDatabases, "database"), s.Archive, s.RestoredTo)
+	s.Message = fmt.Sprintf("restored %s from archive %s to %s",
+		humanize.Count(s.RestoredDatabases, "database"), s.Archive, s.RestoredTo)
 	if s.RestoredDatabases < s.TotalDatabases {
 		s.Message += ", but not " + serverplan.Some(failed(s))
 	}
@@ -131,23 +155,28 @@ func (p pass) obstructed(o backup.Obstacle, archive string) *v1alpha1.ServerRest
 	switch o.Reason {
 	case backup.ObstacleNewerArchive:
 		return p.blocked(v1alpha1.ReasonNewerArchive, fmt.Sprintf(
-			"%s. To restore the newer one, run %s, and create it again with restoreFrom.archive: %s. To restore the older one all the same: %s",
+			"%s. To restore the newer one, run %s, and create it again with restoreFrom.archive: %s. "+
+				"To restore the older one all the same: %s",
 			message, p.resource().Delete(), archive, p.resource().Annotate(v1alpha1.AnnotationIgnoreArchive, archive)))
 	case backup.ObstacleKey:
-		message += ". Put it into the entry \"" + v1alpha1.RecoveryKeyPrivate + "\" of Secret " + p.server.Spec.RestoreFrom.RecoveryKeySecretRef.Name
+		message += ". Put it into the entry \"" + v1alpha1.RecoveryKeyPrivate + "\" of Secret " +
+			p.server.Spec.RestoreFrom.RecoveryKeySecretRef.Name
 	case backup.ObstacleVolume:
-		message += fmt.Sprintf(". To discard what it has, run %s, delete its PVCs, and create it again", p.resource().Delete())
+		message += fmt.Sprintf(". To discard what it has, run %s, delete its PVCs, and create it again",
+			p.resource().Delete())
 	case backup.ObstacleStore, backup.ObstacleArchive, backup.ObstacleTime, backup.ObstacleDatabase:
 		if p.status.Phase == v1alpha1.ServerRestorePending {
 			message += ". " + p.howToCorrect()
 		}
-	case backup.ObstacleFile, backup.ObstacleVersion, backup.ObstacleCertificate, backup.ObstacleSpace, backup.ObstacleName, backup.ObstacleFeature:
+	case backup.ObstacleFile, backup.ObstacleVersion, backup.ObstacleCertificate, backup.ObstacleSpace,
+		backup.ObstacleName, backup.ObstacleFeature:
 	}
 	return p.blocked(v1alpha1.ReasonServerRestoreBlocked, message)
 }
 
 func (p pass) howToCorrect() string {
-	return advice.NothingRestored + ". If spec.restoreFrom is wrong, run " + p.resource().Delete() + ", and create it again: that field cannot be changed"
+	return advice.NothingRestored + ". If spec.restoreFrom is wrong, run " + p.resource().Delete() +
+		", and create it again: that field cannot be changed"
 }
 
 // resource names the server in a kubectl command.

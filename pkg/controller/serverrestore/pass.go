@@ -60,7 +60,8 @@ func (p pass) run(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	return p.restore(ctx)
 }
 
-// replicaWithData asks the replicas after the first. Each must answer, because one that was not asked can hold the group.
+// replicaWithData asks the replicas after the first. Each must answer, because one that was not asked can
+// hold the group.
 func (p pass) replicaWithData(ctx context.Context) (string, error) {
 	var silent error
 	for _, replica := range p.server.Replicas[1:] {
@@ -108,11 +109,12 @@ func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	return p.told(report)
 }
 
-// withoutInputs is the status while a Secret or ConfigMap cannot be used. A server that has its data needs neither: the field can stay
-// in Git long after they are gone.
+// withoutInputs is the status while a Secret or ConfigMap cannot be used. A server that has its data needs neither: the
+// field can stay in Git long after they are gone.
 func (p pass) withoutInputs(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestorePending {
-		if report, _ := p.ask(ctx, p.first(), ag.RecoverTask{Step: ag.RecoverCheck}); report.Stage == backup.RecoveryHasData {
+		if report, _ := p.ask(ctx, p.first(),
+			ag.RecoverTask{Step: ag.RecoverCheck}); report.Stage == backup.RecoveryHasData {
 			return p.hasData(p.first())
 		}
 	}
@@ -133,7 +135,10 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 		case err != nil:
 			unfinished = err
 		case len(report.Obstacles) > 0 && t.Set != "": // a standby must open without the store
-			notes = append(notes, fmt.Sprintf("%s cannot read the certificates, which it needs for a database with TDE: %s", replica, report.Obstacles[0]))
+			notes = append(notes, fmt.Sprintf(
+				"%s cannot read the certificates, which it needs for a database with TDE: %s",
+				replica, report.Obstacles[0],
+			))
 		case len(report.Obstacles) > 0:
 			unfinished = fmt.Errorf("%s cannot read the certificates: %s", replica, report.Obstacles[0])
 		case report.Stage != backup.RecoveryDone:
@@ -149,9 +154,17 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 // task reads the objects that spec.restoreFrom names.
 func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	from := p.server.Spec.RestoreFrom
-	t := ag.RecoverTask{Step: ag.RecoverRestore, EnableJobs: from.Jobs == v1alpha1.JobsEnabled, From: backup.Recovery{
-		Archive: from.Archive, Server: from.Server, Databases: from.Databases, Follow: from.Follow, IgnoredArchive: p.annotations[v1alpha1.AnnotationIgnoreArchive],
-	}}
+	t := ag.RecoverTask{
+		Step:       ag.RecoverRestore,
+		EnableJobs: from.Jobs == v1alpha1.JobsEnabled,
+		From: backup.Recovery{
+			Archive:        from.Archive,
+			Server:         from.Server,
+			Databases:      from.Databases,
+			Follow:         from.Follow,
+			IgnoredArchive: p.annotations[v1alpha1.AnnotationIgnoreArchive],
+		},
+	}
 	if from.Follow {
 		t.Cutover = p.cutover()
 	}
@@ -160,7 +173,10 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	} else if from.PointInTime != "" {
 		var err error
 		if t.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || t.From.At.IsZero() {
-			return t, backups.SpecError(fmt.Sprintf("spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s", from.PointInTime, p.howToCorrect()))
+			return t, backups.SpecError(fmt.Sprintf(
+				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
+				from.PointInTime, p.howToCorrect(),
+			))
 		}
 	}
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
@@ -168,7 +184,9 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	if err != nil {
 		return t, err
 	}
-	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending && b.Managed() && !reflect.DeepEqual(b.Store.Location(), source.For) {
+	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending &&
+		b.Managed() &&
+		!reflect.DeepEqual(b.Store.Location(), source.For) {
 		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", b.Store)
 		t.Own = &own
 		if err != nil {
@@ -187,27 +205,39 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 	create := advice.SecretFromFile(p.server.Namespace, name, v1alpha1.RecoveryKeyPrivate)
 	switch err := p.Live.Get(ctx, client.ObjectKey{Namespace: p.server.Namespace, Name: name}, &secret); {
 	case apierrors.IsNotFound(err):
-		return "", backups.SpecError(fmt.Sprintf("Secret %s with the recovery key does not exist; create it: %s", name, create))
+		return "", backups.SpecError(fmt.Sprintf("Secret %s with the recovery key does not exist; create it: %s",
+			name, create))
 	case err != nil:
 		return "", fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
 	key, err := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
 	if err != nil {
-		return "", backups.SpecError(fmt.Sprintf("cannot use the entry %q of Secret %s: %v. Delete the Secret, and create it again: %s", v1alpha1.RecoveryKeyPrivate, name, err, create))
+		return "", backups.SpecError(fmt.Sprintf(
+			"cannot use the entry %q of Secret %s: %v. Delete the Secret, and create it again: %s",
+			v1alpha1.RecoveryKeyPrivate, name, err, create,
+		))
 	}
 	return ag.Password(key.Text()), nil
 }
 
 // ask sends a task to a replica. The error is a sentence for the status.
 func (p pass) ask(ctx context.Context, replica string, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	to, err := tasks.Find(ctx, p.Client, ag.Key{Namespace: p.server.Namespace, Name: p.server.Name}, replica, p.server.Port())
+	to, err := tasks.Find(ctx, p.Client, ag.Key{
+		Namespace: p.server.Namespace,
+		Name:      p.server.Name,
+	}, replica, p.server.Port())
 	if err != nil {
 		return backup.RecoveryReport{}, fmt.Errorf("cannot read pod %s: %w", replica, err)
 	}
 	if to.Owner != p.server.UID || to.Pod.IP == "" {
 		return backup.RecoveryReport{}, errors.New("waiting for " + replica + " to start")
 	}
-	a, err := tasks.Ask(ctx, p.Tasks, to, ag.Task{ID: "recover " + string(p.server.UID), Kind: ag.TaskRecover, AGUID: string(p.server.UID), Recover: &t})
+	a, err := tasks.Ask(ctx, p.Tasks, to, ag.Task{
+		ID:      "recover " + string(p.server.UID),
+		Kind:    ag.TaskRecover,
+		AGUID:   string(p.server.UID),
+		Recover: &t,
+	})
 	switch {
 	case err != nil:
 		return backup.RecoveryReport{}, fmt.Errorf("waiting for the instance manager of %s: %w", replica, err)

@@ -39,11 +39,17 @@ type Reconciler struct {
 // SetupWithManager registers the reconciler for both kinds.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	for name, kind := range map[string]client.Object{
-		"availabilitygroup-restore": &v1alpha1.SQLServerAvailabilityGroup{}, "instance-restore": &v1alpha1.SQLServerInstance{},
+		"availabilitygroup-restore": &v1alpha1.SQLServerAvailabilityGroup{},
+		"instance-restore":          &v1alpha1.SQLServerInstance{},
 	} {
 		err := ctrl.NewControllerManagedBy(mgr).Named(name).
-			For(kind, builder.WithPredicates(predicate.NewPredicateFuncs(unfinished), predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
-			WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: kube.PassLimit, NewQueue: queues.New}).
+			For(kind, builder.WithPredicates(predicate.NewPredicateFuncs(unfinished),
+				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
+			WithOptions(controller.Options{
+				MaxConcurrentReconciles: workers,
+				ReconciliationTimeout:   kube.PassLimit,
+				NewQueue:                queues.New,
+			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
 				again, err := r.Pass(ctx, req.NamespacedName, empty)
@@ -60,8 +66,8 @@ func unfinished(o client.Object) bool {
 	return o.GetDeletionTimestamp() == nil && desired.For(o).RestoreUnfinished()
 }
 
-// Pass takes the restore of one resource a step further, and returns the delay until the next pass. It reads the resource into o from the
-// API server, because a stale status must not open or close a server.
+// Pass takes the restore of one resource a step further, and returns the delay until the next pass. It reads the
+// resource into o from the API server, because a stale status must not open or close a server.
 func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Object) (time.Duration, error) {
 	if err := r.Live.Get(ctx, key, o); err != nil || !unfinished(o) {
 		return 0, client.IgnoreNotFound(err)
@@ -72,7 +78,9 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 	was := *status
 	if was == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
-		*status = working(&v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending}, "waiting for the servers to start")
+		*status = working(&v1alpha1.ServerRestoreStatus{
+			Phase: v1alpha1.ServerRestorePending,
+		}, "waiting for the servers to start")
 	} else {
 		p := pass{Reconciler: r, server: s, annotations: o.GetAnnotations(), status: was.DeepCopy()}
 		p.status.Obstacle = ""
@@ -80,20 +88,28 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 	}
 	next := *status
 	again := forPerson
-	if next.Reason == v1alpha1.ReasonRestoringServer || next.Reason == v1alpha1.ReasonCuttingOver || hurried(o, next, r.Clock.Now()) {
+	if next.Reason == v1alpha1.ReasonRestoringServer ||
+		next.Reason == v1alpha1.ReasonCuttingOver ||
+		hurried(o, next, r.Clock.Now()) {
 		again = whileWorking
 	}
 	if equality.Semantic.DeepEqual(was, next) {
 		return again, nil
 	}
-	err := r.Status().Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+	err := r.Status().Patch(
+		ctx,
+		o,
+		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	)
 	switch {
 	case apierrors.IsConflict(err):
 		return whileWorking, nil
 	case err != nil:
 		return 0, client.IgnoreNotFound(err)
 	case was != nil && was.StartedAt == nil && next.StartedAt != nil:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore", "restoring %s from archive %s to %s",
+		r.Event(o, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
+			"restoring %s from archive %s to %s",
 			humanize.Count(next.TotalDatabases, "database"), next.Archive, next.RestoredTo)
 	}
 	return again, nil

@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// cutover returns the request to open this standby, or nil. The condition Configured names a request that cannot be read.
+// cutover returns the request to open this standby, or nil. The condition Configured names a request that
+// cannot be read.
 func (p pass) cutover() *backup.Cutover {
 	q := server.Request(p.server.Object())
 	if q == nil || q.Kind != v1alpha1.RequestCutover || q.Cutover == nil || q.Cutover.UID != string(p.server.UID) ||
@@ -21,8 +22,12 @@ func (p pass) cutover() *backup.Cutover {
 		return nil
 	}
 	return &backup.Cutover{
-		ID: q.ID, Closure: q.Cutover.Closure, AllowDataLoss: q.AllowDataLoss, Hold: q.Cutover.Hold,
-		Without: q.Cutover.Without, WithoutUnlisted: q.Cutover.WithoutUnlisted,
+		ID:              q.ID,
+		Closure:         q.Cutover.Closure,
+		AllowDataLoss:   q.AllowDataLoss,
+		Hold:            q.Cutover.Hold,
+		Without:         q.Cutover.Without,
+		WithoutUnlisted: q.Cutover.WithoutUnlisted,
 	}
 }
 
@@ -31,7 +36,12 @@ func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
 		return nil
 	}
 	return &v1alpha1.StandbyStatus{
-		Source: r.Source, LogIntervalSeconds: r.LogIntervalSeconds, Request: r.Request, Waiting: humanize.Shorten(r.Waiting, mostText), Opened: r.Opened, Closure: r.Closure,
+		Source:             r.Source,
+		LogIntervalSeconds: r.LogIntervalSeconds,
+		Request:            r.Request,
+		Waiting:            humanize.Shorten(r.Waiting, mostText),
+		Opened:             r.Opened,
+		Closure:            r.Closure,
 	}
 }
 
@@ -41,7 +51,8 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	of := "standby of " + r.Archive
 	switch {
 	case s.Opened:
-		return p.blocked(v1alpha1.ReasonCuttingOver, cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
+		return p.blocked(v1alpha1.ReasonCuttingOver,
+			cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
 	case s.NeedsConsent:
 		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(s.Waiting, mostText))
 	case r.Step != "":
@@ -49,11 +60,15 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	case s.State == backup.StandbyBehind:
 		return p.blocked(v1alpha1.ReasonStandbyBehind, of+" is falling behind: "+humanize.Shorten(s.Problem, mostText))
 	case s.State == backup.StandbySilent:
-		return p.blocked(v1alpha1.ReasonSourceSilent, of+": "+s.Problem+"; the source is down, its backups fail, or it has begun another archive")
+		return p.blocked(v1alpha1.ReasonSourceSilent,
+			of+": "+s.Problem+"; the source is down, its backups fail, or it has begun another archive")
 	case s.State == backup.StandbyLoading:
-		return working(p.status, fmt.Sprintf("restoring %s from archive %s, for a standby", humanize.Count(p.status.TotalDatabases, "database"), r.Archive))
+		return working(p.status, fmt.Sprintf("restoring %s from archive %s, for a standby",
+			humanize.Count(p.status.TotalDatabases, "database"), r.Archive))
 	case p.status.Lacking() > 0:
-		return p.blocked(v1alpha1.ReasonStandby, of+": it lacks "+humanize.Count(p.status.Lacking(), "database")+" that the archive cannot restore yet, and is closed to clients until a cutover")
+		return p.blocked(v1alpha1.ReasonStandby,
+			of+": it lacks "+humanize.Count(p.status.Lacking(), "database")+
+				" that the archive cannot restore yet, and is closed to clients until a cutover")
 	}
 	return p.blocked(v1alpha1.ReasonStandby, of+": it has all backups, and is closed to clients until a cutover")
 }
@@ -61,5 +76,9 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 // hurried reports whether a person is likely to be waiting for a standby's cutover.
 func hurried(o metav1.Object, s *v1alpha1.ServerRestoreStatus, now time.Time) bool {
 	q := server.Request(o)
-	return s.Standby != nil && q != nil && q.Kind == v1alpha1.RequestCutover && q.At != nil && now.Sub(q.At.Time) < time.Hour
+	return s.Standby != nil &&
+		q != nil &&
+		q.Kind == v1alpha1.RequestCutover &&
+		q.At != nil &&
+		now.Sub(q.At.Time) < time.Hour
 }

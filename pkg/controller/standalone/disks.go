@@ -21,7 +21,9 @@ func grows(i *v1alpha1.SQLServerInstance) bool {
 // measure returns the use of the volumes before the phases run, if their size depends on it.
 func (r *Reconciler) measure(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Snapshot {
 	pod := &corev1.Pod{}
-	if !grows(i) || r.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, pod) != nil || !metav1.IsControlledBy(pod, i) {
+	if !grows(i) ||
+		r.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, pod) != nil ||
+		!metav1.IsControlledBy(pod, i) {
 		return ag.Snapshot{}
 	}
 	m, responds := r.managerStatus(ctx, sc, i, pod)

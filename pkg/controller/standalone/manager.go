@@ -31,8 +31,8 @@ type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Po
 // and users. No event announces them, and older managers never have them.
 const firstReadingsWithin = 3 * time.Minute
 
-// askManager returns the status of the instance manager, and records the problems that it reports in the scope. A manager that
-// does not respond adds no problems.
+// askManager returns the status of the instance manager, and records the problems that it reports in the scope. A
+// manager that does not respond adds no problems.
 func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
 	pod := sc.Pods[i.ReplicaName()]
 	m, responds := r.managerStatus(ctx, sc, i, pod)
@@ -50,14 +50,20 @@ func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha
 	if len(m.NotOnline) > 0 {
 		sc.Requeue(statesRecheck)
 	}
-	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) && m.StartedAgo < firstReadingsWithin {
+	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) &&
+		m.StartedAgo < firstReadingsWithin {
 		sc.Requeue(scope.InputRecheck)
 	}
 	return m
 }
 
 // managerStatus asks the instance manager in a pod, which may be nil.
-func (r *Reconciler) managerStatus(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance, pod *corev1.Pod) (m ag.Manager, responds bool) {
+func (r *Reconciler) managerStatus(
+	ctx context.Context,
+	sc *scope.Scope,
+	i *v1alpha1.SQLServerInstance,
+	pod *corev1.Pod,
+) (m ag.Manager, responds bool) {
 	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {
 		return ag.Manager{}, false
 	}
@@ -72,7 +78,13 @@ func (r *Reconciler) managerStatus(ctx context.Context, sc *scope.Scope, i *v1al
 }
 
 func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
-	return ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: sc.Server.Port(), Terminating: pod.DeletionTimestamp != nil}
+	return ag.Pod{
+		Exists:      true,
+		UID:         string(pod.UID),
+		IP:          pod.Status.PodIP,
+		Port:        sc.Server.Port(),
+		Terminating: pod.DeletionTimestamp != nil,
+	}
 }
 
 // backupView presents the instance's server as a primary without secondaries.

@@ -20,16 +20,26 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 		manager ag.Manager
 		want    time.Duration
 	}{
-		"just started":             {manager: ag.Manager{StartedAgo: time.Second}, want: scope.InputRecheck},
-		"the users are missing":    {manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}}, want: scope.InputRecheck},
-		"both are read":            {manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}}, want: 0},
+		"just started": {manager: ag.Manager{StartedAgo: time.Second}, want: scope.InputRecheck},
+		"the users are missing": {
+			manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}},
+			want:    scope.InputRecheck,
+		},
+		"both are read": {
+			manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}},
+			want:    0,
+		},
 		"an older one never reads": {manager: ag.Manager{StartedAgo: time.Hour}, want: 0},
 	} {
 		instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "reports", Namespace: "data"}}
 		sc := scope.New(desired.For(instance), instance)
 		running := corev1.ContainerStatus{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
-		sc.Pods[instance.ReplicaName()] = &corev1.Pod{Status: corev1.PodStatus{PodIP: "127.0.0.1", ContainerStatuses: []corev1.ContainerStatus{running}}}
-		r := &Reconciler{Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return tt.manager, nil }}
+		sc.Pods[instance.ReplicaName()] = &corev1.Pod{
+			Status: corev1.PodStatus{PodIP: "127.0.0.1", ContainerStatuses: []corev1.ContainerStatus{running}},
+		}
+		r := &Reconciler{
+			Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return tt.manager, nil },
+		}
 		r.askManager(t.Context(), sc, instance)
 		if sc.RequeueAfter != tt.want {
 			t.Errorf("%s: the next pass is after %s, want %s", name, sc.RequeueAfter, tt.want)

@@ -59,7 +59,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	sc := scope.New(desired.For(instance), instance)
 	now := r.Clock.Now()
 	sc.Requeue(instanceAgain)
-	if atRest := instance.Status.Phase == v1alpha1.PhaseStandby && instance.Annotations[v1alpha1.AnnotationRequest] == ""; sc.Server.RestoreUnfinished() && !atRest {
+	if atRest := instance.Status.Phase == v1alpha1.PhaseStandby &&
+		instance.Annotations[v1alpha1.AnnotationRequest] == ""; sc.Server.RestoreUnfinished() && !atRest {
 		sc.Requeue(scope.AfterWrite) // a change of status.restore triggers no pass
 	}
 	sc.Measured = r.measure(ctx, sc, instance)
@@ -110,8 +111,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
 }
 
-// replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the server is
-// down until the new pod is ready. now is the time for which the scope has the restart window.
+// replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the
+// server is down until the new pod is ready. now is the time for which the scope has the restart window.
 func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now time.Time) error {
 	if sc.PauseAsked || sc.Fatal {
 		return nil
@@ -138,8 +139,15 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 				_, err := r.Phases.Replaceable(ctx, sc, pod) // report now what would fail in the window
 				return err
 			}
-			if r.Version != nil && workload.Runs(pod) && pod.Status.PodIP != "" && !workload.Ready(pod) && !slices.Contains(sc.Restarts, name) {
-				_, err := r.Version(ctx, ag.Key{Namespace: pod.Namespace, Name: sc.Server.Name}, name, addressOf(sc, pod))
+			if r.Version != nil &&
+				workload.Runs(pod) &&
+				pod.Status.PodIP != "" &&
+				!workload.Ready(pod) &&
+				!slices.Contains(sc.Restarts, name) {
+				_, err := r.Version(ctx, ag.Key{
+					Namespace: pod.Namespace,
+					Name:      sc.Server.Name,
+				}, name, addressOf(sc, pod))
 				seen.Local.Err, _ = errors.AsType[*ag.Error](err) // it says why the server refuses logins
 			}
 			if held, err := r.Phases.Holds(ctx, sc, pod, seen); held {
@@ -152,14 +160,16 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 	return nil
 }
 
-// version returns the server's product version. It queries a ready server unless the status already has the version for the
-// current generation; if the query fails, it returns the version in the status.
+// version returns the server's product version. It queries a ready server unless the status already has the version for
+// the current generation; if the query fails, it returns the version in the status.
 func (r *Reconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
 		return i.Status.Version
 	}
-	if i.Status.Version != "" && i.Status.Phase == v1alpha1.PhaseRunning && i.Status.ObservedGeneration == i.Generation {
+	if i.Status.Version != "" &&
+		i.Status.Phase == v1alpha1.PhaseRunning &&
+		i.Status.ObservedGeneration == i.Generation {
 		return i.Status.Version
 	}
 	v, err := r.Version(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, addressOf(sc, pod))
@@ -177,10 +187,14 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) er
 		return nil
 	}
 	fresh := &v1alpha1.SQLServerInstance{}
-	return r.PatchStatus(ctx, f.Instance, fresh, func(next server.View) { fill(f, next.Instance) }, func(next server.View) []events.Event {
-		s := next.Status()
-		return slices.Concat(events.Transitions(fresh.Status.Conditions, s.Conditions, fresh.Status.Phase, s.Phase, s.Reason), requests.Events(server.Of(fresh), next))
-	})
+	return r.PatchStatus(ctx, f.Instance, fresh, func(next server.View) { fill(f, next.Instance) },
+		func(next server.View) []events.Event {
+			s := next.Status()
+			return slices.Concat(
+				events.Transitions(fresh.Status.Conditions, s.Conditions, fresh.Status.Phase, s.Phase, s.Reason),
+				requests.Events(server.Of(fresh), next),
+			)
+		})
 }
 
 // fill updates the instance's status from the facts.

@@ -14,7 +14,11 @@ import (
 
 func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 	t.Parallel()
-	for has, named := range map[string]bool{"SQL_Latin1_General_CP1_CI_AS": true, "Latin1_General_BIN2": false, "": false} {
+	for has, named := range map[string]bool{
+		"SQL_Latin1_General_CP1_CI_AS": true,
+		"Latin1_General_BIN2":          false,
+		"":                             false,
+	} {
 		i := &v1alpha1.SQLServerInstance{}
 		i.Name = "one"
 		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}

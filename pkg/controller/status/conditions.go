@@ -42,8 +42,8 @@ func unsure(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
 }
 
-// groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous value,
-// except that withdrawUnchecked turns some from True to Unknown.
+// groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous
+// value, except that withdrawUnchecked turns some from True to Unknown.
 func groupConditions(f GroupFacts) map[string]Verdict {
 	out := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured(f.Scope, f.Err),
@@ -54,7 +54,9 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
 		out[v1alpha1.ConditionDefinitionOutdated] = v
 	}
-	if v, told := settingsIgnored(append(ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...)); told {
+	if v, told := settingsIgnored(append(
+		ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...,
+	)); told {
 		out[v1alpha1.ConditionSettingsIgnored] = v
 	}
 	if f.Report == nil {
@@ -68,14 +70,19 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 					"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
 			}
 			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
-				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionEncryptionKeysInSync)...)
+				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
+					v1alpha1.ConditionEncryptionKeysInSync)...)
 			return out
 		}
-		for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady} {
+		for _, t := range []string{
+			v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
+		} {
 			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
-		for _, t := range []string{v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
-			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending} {
+		for _, t := range []string{
+			v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
+			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
+		} {
 			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
 		out[v1alpha1.ConditionDatabasesReady] = databasesReady(f)
@@ -114,8 +121,8 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	return out
 }
 
-// databasesReadyNow returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn False while
-// a replica is unreachable, because its databases cannot be checked.
+// databasesReadyNow returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn
+// False while a replica is unreachable, because its databases cannot be checked.
 func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	v := databasesReady(f)
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
@@ -130,8 +137,8 @@ func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	return v, true
 }
 
-// settingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and the
-// resource does not have the condition.
+// settingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and
+// the resource does not have the condition.
 func settingsIgnored(settings []string) (Verdict, bool) {
 	return yes(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
@@ -166,16 +173,19 @@ func resizing(sc *scope.Scope) Verdict {
 		}
 		return yes(v1alpha1.ReasonResizeInProgress, message)
 	}
-	return no(v1alpha1.ReasonResizeComplete, cmp.Or(strings.Join(sc.VolumeRemarks, "; "), "every volume has the size in the spec"))
+	return no(v1alpha1.ReasonResizeComplete,
+		cmp.Or(strings.Join(sc.VolumeRemarks, "; "), "every volume has the size in the spec"))
 }
 
-// rolling returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group is healthy again.
+// rolling returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group
+// is healthy again.
 func rolling(f GroupFacts) Verdict {
 	if v, scaling := scalingChange(f); scaling {
 		return v
 	}
 	if len(f.Scope.Outdated) == 0 {
-		if v1alpha1.RollingOut(FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)) && f.Report != nil {
+		if v1alpha1.RollingOut(FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)) &&
+			f.Report != nil {
 			if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
 				return yes(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
 			}
@@ -201,7 +211,10 @@ func bootstrapFailed(f GroupFacts) Verdict {
 	if s := f.bootstrapFailure(); s != nil {
 		return yes(v1alpha1.ReasonBootstrapAttemptsUsedUp, fmt.Sprintf(
 			"%s failed %d times, the last time with: %s. Remove the cause, then start again: %s",
-			s.Step, s.Attempts, s.LastError, advice.On(f.Group.Namespace, "sqlag", f.Group.Name).Request(v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap))))
+			s.Step, s.Attempts, s.LastError,
+			advice.On(f.Group.Namespace, "sqlag", f.Group.Name).Request(
+				v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap),
+			)))
 	}
 	if v, failed := notJoined(f); failed {
 		return v
@@ -209,11 +222,14 @@ func bootstrapFailed(f GroupFacts) Verdict {
 	return no(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
 }
 
-// creating returns the verdict for a group that is not initialized yet. It names anything that blocks the creation until a
-// person acts.
+// creating returns the verdict for a group that is not initialized yet. It names anything that blocks the
+// creation until a person acts.
 func creating(f GroupFacts) Verdict {
 	if blocks := f.setupBlocks(); len(blocks) > 0 && f.bootstrapFailure() == nil {
-		return no(cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing), cannotCreate+strings.Join(blocks, "; "))
+		return no(
+			cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing),
+			cannotCreate+strings.Join(blocks, "; "),
+		)
 	}
 	return no(v1alpha1.ReasonInitializing, "creating the availability group")
 }
@@ -266,12 +282,13 @@ func healthy(f GroupFacts) Verdict {
 	if fr := failoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
 		return no(fr.reason, "all replicas are synchronized, but "+fr.message)
 	}
-	return yes(v1alpha1.ReasonAllGood, fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Replicas())))
+	return yes(v1alpha1.ReasonAllGood,
+		fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Replicas())))
 }
 
-// wantsFailoverReady reports whether the group counts as healthy only while a replica can take over. That is not required if
-// automatic failover is off, if fewer than two replicas are candidates for it, or if the spec sets the required secondaries to
-// 0.
+// wantsFailoverReady reports whether the group counts as healthy only while a replica can take over. That is not
+// required if automatic failover is off, if fewer than two replicas are candidates for it, or if the spec sets the
+// required secondaries to 0.
 func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && *k == 0 {
 		return false
@@ -299,13 +316,17 @@ func failoverReady(f GroupFacts) Verdict {
 		}
 	}
 	if len(ready) > 0 && !f.Group.AutomaticFailoverEnabled() {
-		return no(v1alpha1.ReasonAutomaticFailoverOff, advice.AutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+strings.Join(ready, ", "))
+		return no(v1alpha1.ReasonAutomaticFailoverOff,
+			advice.AutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+
+				strings.Join(ready, ", "))
 	}
 	return safeTargets(ready, refused)
 }
 
 func failoverBlocked(f GroupFacts) Verdict {
-	if !f.Initialized() || (f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked()) || len(f.Report.Decision.Blocks) == 0 {
+	if !f.Initialized() ||
+		(f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked()) ||
+		len(f.Report.Decision.Blocks) == 0 {
 		return no(v1alpha1.ReasonNotBlocked, "no failover is blocked")
 	}
 	b := f.Report.Decision.Blocks
@@ -365,7 +386,8 @@ func commitPending(f GroupFacts) Verdict {
 	for _, r := range f.Report.Snapshot.Replicas {
 		if r.Local.Role == ag.RolePrimary && r.Local.CommitPendingFor > commitPendingLimit {
 			return yes(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
-				"commits on primary %s are blocked: a configuration change is waiting for enough synchronous secondaries", r.Name))
+				"commits on primary %s are blocked: a configuration change is waiting for enough "+
+					"synchronous secondaries", r.Name))
 		}
 	}
 	return no(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
@@ -405,7 +427,8 @@ func databasesReady(f GroupFacts) Verdict {
 	for _, r := range f.Report.Snapshot.Replicas {
 		for _, x := range r.Manager.Rebuilds {
 			if x.Failure != "" {
-				message += fmt.Sprintf("; %s cannot restore %s from the backup store: %s", r.Name, x.Database, x.Failure)
+				message += fmt.Sprintf("; %s cannot restore %s from the backup store: %s",
+					r.Name, x.Database, x.Failure)
 			}
 		}
 		if r.Remote != nil && len(r.Remote.SeedingFailed) > 0 && !r.Rebuilding() {
@@ -426,8 +449,9 @@ func databasesReady(f GroupFacts) Verdict {
 	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
-// setConditions merges verdicts into a list of conditions. A transition time changes only with the status. SettingsIgnored is
-// removed unless it has a verdict. Ready is a copy of Available, because kubectl wait and GitOps tools expect that name.
+// setConditions merges verdicts into a list of conditions. A transition time changes only with the status.
+// SettingsIgnored is removed unless it has a verdict. Ready is a copy of Available, because kubectl wait and GitOps
+// tools expect that name.
 func setConditions(list *[]metav1.Condition, generation int64, now time.Time, verdicts map[string]Verdict) {
 	types := make([]string, 0, len(verdicts))
 	for t := range verdicts {
@@ -437,7 +461,11 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 	for _, t := range types {
 		v := verdicts[t]
 		meta.SetStatusCondition(list, metav1.Condition{
-			Type: t, Status: v.status, Reason: v.reason, Message: withinCondition(v.message), ObservedGeneration: generation,
+			Type:               t,
+			Status:             v.status,
+			Reason:             v.reason,
+			Message:            withinCondition(v.message),
+			ObservedGeneration: generation,
 			LastTransitionTime: metav1.NewTime(now),
 		})
 	}
@@ -452,8 +480,8 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 	}
 }
 
-// withinCondition truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of hundreds of
-// databases, would make the whole status update fail.
+// withinCondition truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of
+// hundreds of databases, would make the whole status update fail.
 func withinCondition(message string) string { return humanize.Shorten(message, 30000) }
 
 // FindCondition returns the condition of type t. If the list has none, the result has the status Unknown and no reason.
@@ -464,14 +492,16 @@ func FindCondition(list []metav1.Condition, t string) metav1.Condition {
 	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
 }
 
-// definitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never outdated
-// does not get the condition, which saves a write.
+// definitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never
+// outdated does not get the condition, which saves a write.
 func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
 	switch {
 	case !sc.DefinitionKnown:
 		return Verdict{}, false
 	case len(sc.MissingFields) > 0:
-		return yes(v1alpha1.ReasonDefinitionOutdated, "the CRD is older than the operator; the API server drops these fields: "+humanize.Some(sc.MissingFields, mostFields)), true
+		return yes(v1alpha1.ReasonDefinitionOutdated,
+			"the CRD is older than the operator; the API server drops these fields: "+
+				humanize.Some(sc.MissingFields, mostFields)), true
 	}
 	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
 		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown

@@ -39,16 +39,24 @@ func TestReadyIsTheSameAsAvailable(t *testing.T) {
 
 	// Of an operator that did not know Ready yet, and nothing new is known of the servers.
 	f = threeInStep()
-	f.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-		Reason: v1alpha1.ReasonAsExpected, Message: "as it was", LastTransitionTime: metav1.NewTime(statustest.Now)}}
+	f.Group.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionAvailable,
+		Status:             metav1.ConditionTrue,
+		Reason:             v1alpha1.ReasonAsExpected,
+		Message:            "as it was",
+		LastTransitionTime: metav1.NewTime(statustest.Now),
+	}}
 	f.Report = nil
 	sameButForTheType(t, "group that could not be checked", statusOf(f).Conditions)
 
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "tools", Namespace: "sales", Generation: 2}}
 	sc := scope.New(desired.For(i), i)
 	for _, ready := range []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionTrue} {
-		sc.Pods[i.ReplicaName()] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: i.ReplicaName()}, Spec: corev1.PodSpec{NodeName: "node"},
-			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}}}
+		sc.Pods[i.ReplicaName()] = &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Name: i.ReplicaName()},
+			Spec:       corev1.PodSpec{NodeName: "node"},
+			Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}},
+		}
 		var s v1alpha1.SQLServerInstanceStatus
 		InstanceFacts{Instance: i, Scope: sc, Now: statustest.Now}.Fill(&s)
 		sameButForTheType(t, "instance", s.Conditions)
@@ -64,13 +72,22 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 		status metav1.ConditionStatus
 		says   string
 	}{
-		"silent":    {blocks: nil, status: metav1.ConditionFalse, says: "no primary is known to be cut off from the API server"},
-		"it speaks": {blocks: []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: alive}}, status: metav1.ConditionTrue, says: alive},
+		"silent": {
+			blocks: nil,
+			status: metav1.ConditionFalse,
+			says:   "no primary is known to be cut off from the API server",
+		},
+		"it speaks": {
+			blocks: []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: alive}},
+			status: metav1.ConditionTrue,
+			says:   alive,
+		},
 	} {
 		f := threeInStep()
 		f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 		f.Report.Decision.Blocks = c.blocks
-		if got := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionPrimaryCutOff); got.Status != c.status || got.Message != c.says {
+		if got := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionPrimaryCutOff); got.Status != c.status ||
+			got.Message != c.says {
 			t.Errorf("%s: %s, %q", name, got.Status, got.Message)
 		}
 	}
@@ -79,9 +96,15 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 func TestReadyIsNotToldASecondTime(t *testing.T) {
 	t.Parallel()
 	condition := func(status metav1.ConditionStatus) []metav1.Condition {
-		return []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: status}, {Type: v1alpha1.ConditionReady, Status: status}}
+		return []metav1.Condition{
+			{Type: v1alpha1.ConditionAvailable, Status: status},
+			{Type: v1alpha1.ConditionReady, Status: status},
+		}
 	}
-	for _, pair := range [][2]metav1.ConditionStatus{{metav1.ConditionTrue, metav1.ConditionFalse}, {metav1.ConditionFalse, metav1.ConditionTrue}} {
+	for _, pair := range [][2]metav1.ConditionStatus{
+		{metav1.ConditionTrue, metav1.ConditionFalse},
+		{metav1.ConditionFalse, metav1.ConditionTrue},
+	} {
 		if got := events.Transitions(condition(pair[0]), condition(pair[1]), "", "", ""); len(got) != 1 {
 			t.Errorf("%s to %s: %+v", pair[0], pair[1], got)
 		}
@@ -106,7 +129,9 @@ func TestTheConditionEndsWithWhatIsIgnored(t *testing.T) {
 func TestALongMessageFitsIntoACondition(t *testing.T) {
 	t.Parallel()
 	var list []metav1.Condition
-	setConditions(&list, 1, time.Unix(1800000000, 0), map[string]Verdict{"Healthy": no("Any", strings.Repeat("база, ", 20000))})
+	setConditions(&list, 1, time.Unix(1800000000, 0), map[string]Verdict{
+		"Healthy": no("Any", strings.Repeat("база, ", 20000)),
+	})
 	if got := list[0].Message; len(got) > 32768 || !utf8.ValidString(got) || !strings.HasPrefix(got, "база, база") {
 		t.Errorf("%d bytes: %.40s", len(got), got)
 	}

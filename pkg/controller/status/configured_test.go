@@ -47,7 +47,9 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 		if err := scope.LoadInstanceConfig(i, sc); err != nil {
 			t.Fatal(err)
 		}
-		if v := configured(sc, nil); sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, want) {
+		if v := configured(sc, nil); sc.Fatal ||
+			v.reason != v1alpha1.ReasonInvalidSpec ||
+			!strings.Contains(v.message, want) {
 			t.Errorf("%s: fatal %v, %+v", variable, sc.Fatal, v)
 		}
 	}

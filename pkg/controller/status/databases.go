@@ -16,7 +16,8 @@ import (
 // mostOutside is the number of databases that the status lists, and mostNamed the number that a condition names.
 const mostOutside, mostNamed = 50, 20
 
-// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing after a failover.
+// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing
+// after a failover.
 // total counts all databases that belong in the group. known is false unless a primary responds.
 func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
@@ -28,7 +29,9 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	total = len(outside)
 	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
 	for _, d := range primary.Local.UserDatabases {
-		if !d.Grouped && (objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) || slices.Contains(primary.Manager.Restores.Beside, d.Name)) {
+		if !d.Grouped &&
+			(objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) ||
+				slices.Contains(primary.Manager.Restores.Beside, d.Name)) {
 			continue
 		}
 		total++
@@ -73,8 +76,11 @@ func (f GroupFacts) AnyOutside() bool {
 func noteInit(f GroupFacts, x *v1alpha1.OutsideDatabase) {
 	for i := range f.Databases {
 		switch d := &f.Databases[i]; {
-		case !d.InitUnfinished() || !strings.EqualFold(d.DatabaseName(), x.Name) || !slices.Contains(x.Replicas, d.Status.Init.Replica):
-		case d.Status.Init.Phase == v1alpha1.InitFailed, FindCondition(d.Status.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonInitFailed:
+		case !d.InitUnfinished() ||
+			!strings.EqualFold(d.DatabaseName(), x.Name) ||
+			!slices.Contains(x.Replicas, d.Status.Init.Replica):
+		case d.Status.Init.Phase == v1alpha1.InitFailed,
+			FindCondition(d.Status.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonInitFailed:
 			x.Reason = v1alpha1.ReasonInitFailed
 			x.Message = "on " + d.Status.Init.Replica
 		case x.Reason == v1alpha1.ReasonOnPrimaryOnly:
@@ -84,8 +90,9 @@ func noteInit(f GroupFacts, x *v1alpha1.OutsideDatabase) {
 	}
 }
 
-// databasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all databases that the
-// primary lacks, and the most urgent kind of those that a failover would lose. The reason is that of the first kind listed.
+// databasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
+// databases that the primary lacks, and the most urgent kind of those that a failover would lose. The
+// reason is that of the first kind listed.
 func databasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
@@ -99,11 +106,23 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 	}{
 		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + f.Holder() + ": ", absent: true},
 		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
-		{reason: v1alpha1.ReasonHistoryUnknown, text: " declared, but missing on " + f.Holder() + ", which is probably new: ", absent: true},
+		{
+			reason: v1alpha1.ReasonHistoryUnknown,
+			text:   " declared, but missing on " + f.Holder() + ", which is probably new: ",
+			absent: true,
+		},
 		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
 		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + f.Holder() + " only: ", absent: false},
-		{reason: v1alpha1.ReasonRemoved, text: " on " + f.Holder() + " only, taken out of the group by a person: ", absent: false},
-		{reason: v1alpha1.ReasonCopyInTheWay, text: " kept off a replica by another database of that name: ", absent: false},
+		{
+			reason: v1alpha1.ReasonRemoved,
+			text:   " on " + f.Holder() + " only, taken out of the group by a person: ",
+			absent: false,
+		},
+		{
+			reason: v1alpha1.ReasonCopyInTheWay,
+			text:   " kept off a replica by another database of that name: ",
+			absent: false,
+		},
 		{reason: v1alpha1.ReasonJoining, text: " joining the group: ", absent: false},
 	} {
 		var names []string
@@ -119,7 +138,8 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 		if len(names) == 0 {
 			continue
 		}
-		reason, parts = cmp.Or(reason, x.reason), append(parts, ofDatabases(len(names), total)+x.text+humanize.Some(names, mostNamed))
+		reason, parts = cmp.Or(reason, x.reason), append(parts,
+			ofDatabases(len(names), total)+x.text+humanize.Some(names, mostNamed))
 		if !x.absent {
 			break
 		}
@@ -139,7 +159,8 @@ func logsBackedUp(f GroupFacts) (Verdict, bool) {
 	return unsavedLogs(primary.Name, primary.Manager)
 }
 
-// unsavedLogs returns the verdict that names a server's transaction logs that are filling the volume for lack of log backups.
+// unsavedLogs returns the verdict that names a server's transaction logs that are filling the volume for
+// lack of log backups.
 // It returns false if the instance manager does not respond.
 func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
@@ -150,9 +171,12 @@ func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 		logs = append(logs, fmt.Sprintf("%s (%d %%)", l.Database, l.Percent))
 	}
 	if len(logs) == 0 {
-		return yes(v1alpha1.ReasonAsExpected, "no transaction log fills much of the volume for want of a log backup"), true
+		return yes(v1alpha1.ReasonAsExpected,
+			"no transaction log fills much of the volume for want of a log backup"), true
 	}
-	return no(v1alpha1.ReasonLogBackupMissing, "transaction logs fill the volume of "+server+", because only a log backup truncates them: "+humanize.Some(logs, mostNamed)), true
+	return no(v1alpha1.ReasonLogBackupMissing,
+		"transaction logs fill the volume of "+server+", because only a log backup truncates them: "+
+			humanize.Some(logs, mostNamed)), true
 }
 
 // lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.

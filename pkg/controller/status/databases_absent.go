@@ -14,8 +14,9 @@ type stray struct{ database, replica string }
 
 type strays []stray
 
-// strayDatabases returns the stray databases of all secondaries. For a replica that does not respond, it keeps the entries of
-// the previous status: after a failover, the replica with the stranded database is usually the one that is down.
+// strayDatabases returns the stray databases of all secondaries. For a replica that does not respond, it
+// keeps the entries of the previous status: after a failover, the replica with the stranded database is
+// usually the one that is down.
 func strayDatabases(f GroupFacts) strays {
 	var out strays
 	add := func(database, replica string) {
@@ -59,19 +60,26 @@ func (s strays) replicas(database string) []string {
 func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
 	var out []v1alpha1.OutsideDatabase
 	add := func(x v1alpha1.OutsideDatabase) {
-		if !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return strings.EqualFold(d.Name, x.Name) }) &&
-			!slices.ContainsFunc(out, func(d v1alpha1.OutsideDatabase) bool { return strings.EqualFold(d.Name, x.Name) }) {
+		if !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool {
+			return strings.EqualFold(d.Name, x.Name)
+		}) &&
+			!slices.ContainsFunc(out, func(d v1alpha1.OutsideDatabase) bool {
+				return strings.EqualFold(d.Name, x.Name)
+			}) {
 			out = append(out, x)
 		}
 	}
 	for _, s := range elsewhere {
 		replicas := elsewhere.replicas(s.database)
 		add(v1alpha1.OutsideDatabase{
-			Name: s.database, Reason: v1alpha1.ReasonStranded, Replicas: replicas, Message: "outside the group on " + strings.Join(replicas, ", "),
+			Name:     s.database,
+			Reason:   v1alpha1.ReasonStranded,
+			Replicas: replicas,
+			Message:  "outside the group on " + strings.Join(replicas, ", "),
 		})
 	}
-	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just promoted,
-	// has not checked these databases yet.
+	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just
+	// promoted, has not checked these databases yet.
 	missing := slices.Clone(primary.Manager.Missing)
 	for _, d := range f.Group.Status.OutsideDatabases {
 		if d.Reason == v1alpha1.ReasonDropped || d.Reason == v1alpha1.ReasonHistoryUnknown {

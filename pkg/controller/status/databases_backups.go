@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databasesBackedUp returns the verdict that names the primary's databases for which no replica records a recent full backup.
+// databasesBackedUp returns the verdict that names the primary's databases for which no replica records a
+// recent full backup.
 // It returns false unless the primary responds.
 func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
@@ -23,7 +24,8 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	}
 	b := backupFacts{primary: *primary.Manager.Backups}
 	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped || (!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name)) {
+		if d.Grouped ||
+			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name)) {
 			b.databases = append(b.databases, d.Name)
 		}
 	}
@@ -70,7 +72,8 @@ func historyUnknown(server string, m ag.Manager) string {
 	case m.Reach != ag.ReachOK:
 		return server + " does not respond"
 	case m.Backups == nil:
-		return server + " has not reported its backup history, because it is starting or its instance manager is older than 0.3.0"
+		return server + " has not reported its backup history, because it is starting or its instance manager is " +
+			"older than 0.3.0"
 	case m.Backups.Problem != "":
 		return "the backup history of " + server + " cannot be read: " + m.Backups.Problem
 	}
@@ -86,8 +89,8 @@ type backupFacts struct {
 	unknown []string
 }
 
-// verdict returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the status does not change
-// at rest.
+// verdict returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
+// status does not change at rest.
 func (b backupFacts) verdict(now time.Time) Verdict {
 	if len(b.databases) == 0 {
 		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
@@ -106,7 +109,10 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 	case len(missing) == 0:
 		return yes(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
 	case len(b.unknown) > 0:
-		return unsure(v1alpha1.ReasonBackupsUnknown, strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+humanize.Some(missing, mostNamed))
+		return unsure(v1alpha1.ReasonBackupsUnknown,
+			strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+
+				humanize.Some(missing, mostNamed))
 	}
-	return no(v1alpha1.ReasonFullBackupMissing, ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, mostNamed))
+	return no(v1alpha1.ReasonFullBackupMissing,
+		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, mostNamed))
 }

@@ -27,32 +27,79 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		status metav1.ConditionStatus
 		says   string
 	}{
-		"never":                  {change: func([]ag.Replica) {}, status: "False", says: "1 of 1 databases is without a full backup from the last 8d: orders (none recorded)"},
-		"on the primary":         {change: backup(0, orders, 7), status: "True", says: "of every database"},
-		"on a secondary":         {change: backup(2, orders, 1), status: "True", says: "of every database"},
-		"long ago":               {change: backup(0, orders, 9), status: "False", says: "orders (last on 2026-08-13T08:00:00Z)"},
-		"of an earlier database": {change: backup(0, ag.DatabaseIdentity{Name: "orders", Family: "F0"}, 1), status: "False", says: "none recorded"},
-		"of its restored twin":   {change: backup(0, ag.DatabaseIdentity{Name: "orders_copy", Family: "F1"}, 1), status: "False", says: "none recorded"},
-		"an old primary manager": {change: func(r []ag.Replica) { r[0].Manager.Backups = nil }, status: "Unknown", says: "shop-0 has not reported"},
-		"msdb cannot be read":    {change: func(r []ag.Replica) { r[0].Manager.Backups.Problem = "Msg 229" }, status: "Unknown", says: "Msg 229"},
-		"a silent secondary":     {change: func(r []ag.Replica) { r[1].Manager.Reach = ag.ReachTimeout }, status: "Unknown", says: "shop-1 does not respond; the other replicas record no"},
-		"one that is not needed": {change: func(r []ag.Replica) { backup(0, orders, 1)(r); r[1].Manager.Backups = nil }, status: "True", says: "of every database"},
-		"no database":            {change: func(r []ag.Replica) { r[0].Local.UserDatabases = nil }, status: "Unknown", says: "no user database"},
-		"a copy to look at": {change: func(r []ag.Replica) {
-			backup(0, orders, 1)(r)
-			r[0].Local.UserDatabases, r[0].Manager.Restores.Beside = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "copy"}), []string{"copy"}
-		}, status: "True", says: "of every database"},
-		"newer than the history": {change: func(r []ag.Replica) {
-			backup(0, orders, 1)(r)
-			r[0].Local.UserDatabases = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "crm"})
-		}, status: "False", says: "1 of 2 databases is without a full backup from the last 8d: crm"},
+		"never": {
+			change: func([]ag.Replica) {},
+			status: "False",
+			says:   "1 of 1 databases is without a full backup from the last 8d: orders (none recorded)",
+		},
+		"on the primary": {change: backup(0, orders, 7), status: "True", says: "of every database"},
+		"on a secondary": {change: backup(2, orders, 1), status: "True", says: "of every database"},
+		"long ago": {
+			change: backup(0, orders, 9),
+			status: "False",
+			says:   "orders (last on 2026-08-13T08:00:00Z)",
+		},
+		"of an earlier database": {
+			change: backup(0, ag.DatabaseIdentity{Name: "orders", Family: "F0"}, 1),
+			status: "False",
+			says:   "none recorded",
+		},
+		"of its restored twin": {
+			change: backup(0, ag.DatabaseIdentity{Name: "orders_copy", Family: "F1"}, 1),
+			status: "False",
+			says:   "none recorded",
+		},
+		"an old primary manager": {
+			change: func(r []ag.Replica) { r[0].Manager.Backups = nil },
+			status: "Unknown",
+			says:   "shop-0 has not reported",
+		},
+		"msdb cannot be read": {
+			change: func(r []ag.Replica) { r[0].Manager.Backups.Problem = "Msg 229" },
+			status: "Unknown",
+			says:   "Msg 229",
+		},
+		"a silent secondary": {
+			change: func(r []ag.Replica) { r[1].Manager.Reach = ag.ReachTimeout },
+			status: "Unknown",
+			says:   "shop-1 does not respond; the other replicas record no",
+		},
+		"one that is not needed": {
+			change: func(r []ag.Replica) { backup(0, orders, 1)(r); r[1].Manager.Backups = nil },
+			status: "True",
+			says:   "of every database",
+		},
+		"no database": {
+			change: func(r []ag.Replica) { r[0].Local.UserDatabases = nil },
+			status: "Unknown",
+			says:   "no user database",
+		},
+		"a copy to look at": {
+			change: func(r []ag.Replica) {
+				backup(0, orders, 1)(r)
+				r[0].Local.UserDatabases, r[0].Manager.Restores.Beside = append(
+					r[0].Local.UserDatabases, ag.UserDatabase{Name: "copy"},
+				), []string{"copy"}
+			},
+			status: "True",
+			says:   "of every database",
+		},
+		"newer than the history": {
+			change: func(r []ag.Replica) {
+				backup(0, orders, 1)(r)
+				r[0].Local.UserDatabases = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "crm"})
+			},
+			status: "False",
+			says:   "1 of 2 databases is without a full backup from the last 8d: crm",
+		},
 	} {
 		f := threeInStep()
 		f.Now = now
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
 		replicas := f.Report.Snapshot.Replicas
 		for i := range replicas {
-			replicas[i].Manager.Reach, replicas[i].Manager.Backups = ag.ReachOK, &ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}
+			replicas[i].Manager.Reach, replicas[i].Manager.Backups = ag.ReachOK,
+				&ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}
 		}
 		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
 		tc.change(replicas)
@@ -70,8 +117,13 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 		t.Errorf("of a group: %+v", v)
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}.Fill(&i.Status)
-	if c := FindCondition(i.Status.Conditions, v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
+	InstanceFacts{
+		Instance: i,
+		Scope:    scope.New(desired.For(i), i),
+		Manager:  ag.Manager{Reach: ag.ReachOK},
+	}.Fill(&i.Status)
+	if c := FindCondition(i.Status.Conditions,
+		v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of an instance: %+v", c)
 	}
 }
@@ -80,14 +132,20 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
-	m := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{
-		Databases: []ag.DatabaseIdentity{{Name: "closed"}, {Name: "crm", Family: "F2"}},
-		Full:      []ag.FullBackup{{DatabaseIdentity: ag.DatabaseIdentity{Name: "closed", Family: "F1"}, At: now}},
-	}}
-	if v, known := instanceBackedUp("one-0", m, now); !known || v.status != metav1.ConditionFalse || !strings.HasSuffix(v.message, "8d: crm (none recorded)") {
+	m := ag.Manager{
+		Reach: ag.ReachOK,
+		Backups: &ag.BackupHistory{
+			Databases: []ag.DatabaseIdentity{{Name: "closed"}, {Name: "crm", Family: "F2"}},
+			Full:      []ag.FullBackup{{DatabaseIdentity: ag.DatabaseIdentity{Name: "closed", Family: "F1"}, At: now}},
+		},
+	}
+	if v, known := instanceBackedUp("one-0", m, now); !known ||
+		v.status != metav1.ConditionFalse ||
+		!strings.HasSuffix(v.message, "8d: crm (none recorded)") {
 		t.Errorf("got %+v, %t", v, known)
 	}
-	if v, known := instanceBackedUp("one-0", ag.Manager{Reach: ag.ReachOK}, now); !known || v.status != metav1.ConditionUnknown {
+	if v, known := instanceBackedUp("one-0", ag.Manager{Reach: ag.ReachOK}, now); !known ||
+		v.status != metav1.ConditionUnknown {
 		t.Errorf("an old instance manager: got %+v, %t", v, known)
 	}
 }

@@ -63,7 +63,8 @@ func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) 
 	r[0].Local.UserDatabases = nil
 	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonStranded, "orders (outside the group on shop-1, shop-2)")
 	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "Orders"}}
-	wantJoined(t, f, "after it was created again", v1alpha1.ReasonOnPrimaryOnly, "Orders (a database of that name is also outside the group on shop-1, shop-2)")
+	wantJoined(t, f, "after it was created again",
+		v1alpha1.ReasonOnPrimaryOnly, "Orders (a database of that name is also outside the group on shop-1, shop-2)")
 }
 
 func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {

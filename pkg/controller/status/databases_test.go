@@ -22,8 +22,12 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 	}
 	f.Group.Spec.Databases = append(f.Group.Spec.Databases, v1alpha1.DatabaseSpec{Name: "archive"})
 	f.Report.Snapshot.Replicas[1].Remote.SeedingFailed = []string{"other"}
-	f.Report.Memory.Setup = []ag.SetupStep{{Step: "add database archive", LastError: ag.NeedPerson(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error()}}
-	if v := databasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent || !strings.Contains(v.message, "add database archive: run ALTER") {
+	f.Report.Memory.Setup = []ag.SetupStep{{
+		Step:      "add database archive",
+		LastError: ag.NeedPerson(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error(),
+	}}
+	if v := databasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent ||
+		!strings.Contains(v.message, "add database archive: run ALTER") {
 		t.Errorf("a large one waits: %+v", v)
 	}
 }
@@ -92,7 +96,10 @@ func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 		t.Errorf("got %+v, %t", v, known)
 	}
 	primary.Manager.UnsavedLogs = []ag.UnsavedLog{{Database: "orders", Percent: 30}}
-	if v, known := logsBackedUp(f); !known || v.reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(v.message, "volume of shop-0") || !strings.Contains(v.message, "orders (30 %)") {
+	if v, known := logsBackedUp(f); !known ||
+		v.reason != v1alpha1.ReasonLogBackupMissing ||
+		!strings.Contains(v.message, "volume of shop-0") ||
+		!strings.Contains(v.message, "orders (30 %)") {
 		t.Errorf("got %+v, %t", v, known)
 	}
 	primary.Manager.Reach = ag.ReachTimeout
@@ -105,9 +112,16 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
-	f := InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}}}
+	f := InstanceFacts{
+		Instance: i,
+		Scope:    scope.New(desired.For(i), i),
+		Manager:  ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}},
+	}
 	f.Fill(&i.Status)
-	if c := FindCondition(i.Status.Conditions, v1alpha1.ConditionLogsBackedUp); c.Reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(c.Message, "volume of one-0") {
+	if c := FindCondition(
+		i.Status.Conditions, v1alpha1.ConditionLogsBackedUp,
+	); c.Reason != v1alpha1.ReasonLogBackupMissing ||
+		!strings.Contains(c.Message, "volume of one-0") {
 		t.Errorf("got %+v", c)
 	}
 }
@@ -119,14 +133,22 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", Grouped: true})
 	f.Report.Snapshot.Replicas[1].Remote.Connected = true
-	f.Report.Memory.Setup = []ag.SetupStep{{Step: "make way for my crm shop-1", LastError: ag.NeedPerson(ag.ReasonCopyInTheWay, "drop it or rename it").Message}}
-	want := v1alpha1.OutsideDatabase{Name: "my crm", Reason: v1alpha1.ReasonCopyInTheWay, Message: "on shop-1, drop it or rename it"}
+	f.Report.Memory.Setup = []ag.SetupStep{{
+		Step:      "make way for my crm shop-1",
+		LastError: ag.NeedPerson(ag.ReasonCopyInTheWay, "drop it or rename it").Message,
+	}}
+	want := v1alpha1.OutsideDatabase{
+		Name:    "my crm",
+		Reason:  v1alpha1.ReasonCopyInTheWay,
+		Message: "on shop-1, drop it or rename it",
+	}
 	if got := statusOf(f).OutsideDatabases; !slices.ContainsFunc(got, func(x v1alpha1.OutsideDatabase) bool {
 		return x.Name == want.Name && x.Reason == want.Reason && x.Message == want.Message
 	}) {
 		t.Errorf("got %+v", got)
 	}
-	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay || !strings.Contains(v.message, "my crm (on shop-1, drop it or rename it)") {
+	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay ||
+		!strings.Contains(v.message, "my crm (on shop-1, drop it or rename it)") {
 		t.Errorf("got %+v", v)
 	}
 }
@@ -136,13 +158,15 @@ func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing
 	f := threeInStep()
 	replicas := f.Report.Snapshot.Replicas
 	for i, name := range []string{"copy", "copy on the last primary"} {
-		replicas[i].Local.UserDatabases, replicas[i].Manager.Restores.Beside = []ag.UserDatabase{{Name: name}}, []string{name}
+		replicas[i].Local.UserDatabases, replicas[i].Manager.Restores.Beside = []ag.UserDatabase{{Name: name}},
+			[]string{name}
 	}
 	if outside, _, known := outsideDatabases(f); !known || len(outside) > 0 {
 		t.Errorf("got %+v, %t", outside, known)
 	}
 	replicas[0].Manager.Restores = ag.Restores{Running: []string{"copy"}}
-	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonJoining || !strings.Contains(v.message, "copy (it is being restored)") {
+	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonJoining ||
+		!strings.Contains(v.message, "copy (it is being restored)") {
 		t.Errorf("got %+v", v)
 	}
 }

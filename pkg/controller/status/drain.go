@@ -13,13 +13,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// drainPatience is how long a drain is blocked before an event and the condition RollingChange say so. Every drain of several
-// nodes is blocked for a moment, while the last evicted replica catches up.
+// drainPatience is how long a drain is blocked before an event and the condition RollingChange say so. Every drain of
+// several nodes is blocked for a moment, while the last evicted replica catches up.
 const drainPatience = 5 * time.Minute
 
 // drainStatus describes the pods on nodes that are being drained, or returns nil if there are none. stays returns why a
 // replica cannot leave its node, or "".
-func drainStatus(sc *scope.Scope, before *v1alpha1.DrainStatus, now time.Time, stays func(replica string) string) *v1alpha1.DrainStatus {
+func drainStatus(
+	sc *scope.Scope,
+	before *v1alpha1.DrainStatus,
+	now time.Time,
+	stays func(replica string) string,
+) *v1alpha1.DrainStatus {
 	s := &v1alpha1.DrainStatus{Reason: v1alpha1.ReasonNodeDraining}
 	var texts []string
 	for _, name := range sc.Server.Replicas {
@@ -75,7 +80,9 @@ func (f GroupFacts) staysOnNode(replica string) string {
 
 // withDrain makes RollingChange report a drain that has been blocked for long, unless it reports another change.
 func withDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[string]Verdict {
-	if drain != nil && drain.Reason == v1alpha1.ReasonDrainWaits && verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
+	if drain != nil &&
+		drain.Reason == v1alpha1.ReasonDrainWaits &&
+		verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
 		verdicts[v1alpha1.ConditionRollingChange] = yes(drain.Reason, drain.Message)
 	}
 	return verdicts

@@ -28,15 +28,35 @@ func TestADrainSaysWhyAPodStays(t *testing.T) {
 		change  func(*GroupFacts)
 		stays   string
 	}{
-		"nothing is in the way":   {replica: "shop-1", change: func(*GroupFacts) {}, stays: ""},
-		"only the primary stays":  {replica: "shop-1", change: func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, stays: ""},
-		"the primary cannot move": {replica: "shop-0", change: func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, stays: "no target"},
-		"the budget":              {replica: "shop-1", change: func(f *GroupFacts) { f.Scope.EvictionsBlocked = "shop-2 is not ready" }, stays: "shop-2 is not ready"},
-		"a pod that is not ready": {replica: "shop-1", change: func(f *GroupFacts) {
-			f.Scope.EvictionsBlocked = "shop-1 is not ready"
-			f.Scope.Pods["shop-1"].Status.Conditions = nil
-		}, stays: ""},
-		"a pause": {replica: "shop-0", change: func(f *GroupFacts) { f.Scope.Paused = true }, stays: "the group is paused"},
+		"nothing is in the way": {replica: "shop-1", change: func(*GroupFacts) {}, stays: ""},
+		"only the primary stays": {
+			replica: "shop-1",
+			change:  func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" },
+			stays:   "",
+		},
+		"the primary cannot move": {
+			replica: "shop-0",
+			change:  func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" },
+			stays:   "no target",
+		},
+		"the budget": {
+			replica: "shop-1",
+			change:  func(f *GroupFacts) { f.Scope.EvictionsBlocked = "shop-2 is not ready" },
+			stays:   "shop-2 is not ready",
+		},
+		"a pod that is not ready": {
+			replica: "shop-1",
+			change: func(f *GroupFacts) {
+				f.Scope.EvictionsBlocked = "shop-1 is not ready"
+				f.Scope.Pods["shop-1"].Status.Conditions = nil
+			},
+			stays: "",
+		},
+		"a pause": {
+			replica: "shop-0",
+			change:  func(f *GroupFacts) { f.Scope.Paused = true },
+			stays:   "the group is paused",
+		},
 	} {
 		f := onDrainedNode(c.replica)
 		c.change(&f)
@@ -44,7 +64,9 @@ func TestADrainSaysWhyAPodStays(t *testing.T) {
 		if c.stays != "" {
 			want = c.replica + " stays on node leaving, which is being drained: " + c.stays
 		}
-		if d := statusOf(f).Drain; d == nil || !strings.HasPrefix(d.Message, want) || (d.BlockedSince != nil) != (c.stays != "") {
+		if d := statusOf(f).Drain; d == nil ||
+			!strings.HasPrefix(d.Message, want) ||
+			(d.BlockedSince != nil) != (c.stays != "") {
 			t.Errorf("%s: got %+v, want %q", name, d, want)
 		}
 	}
@@ -67,17 +89,23 @@ func TestABlockedDrainRaisesOneEventAfterFiveMinutes(t *testing.T) {
 	if changed, _ := after(drainPatience - time.Second); changed {
 		t.Error("the status changed while nothing happened")
 	}
-	if _, told := after(time.Second); len(told) != 1 || told[0].Reason != v1alpha1.ReasonDrainWaits || told[0].Kind != corev1.EventTypeWarning {
+	if _, told := after(time.Second); len(told) != 1 ||
+		told[0].Reason != v1alpha1.ReasonDrainWaits ||
+		told[0].Kind != corev1.EventTypeWarning {
 		t.Errorf("events: %v", told)
 	}
-	if c := rolling(); c.Status != metav1.ConditionTrue || c.Reason != v1alpha1.ReasonDrainWaits || !strings.HasSuffix(c.Message, "no target") {
+	if c := rolling(); c.Status != metav1.ConditionTrue ||
+		c.Reason != v1alpha1.ReasonDrainWaits ||
+		!strings.HasSuffix(c.Message, "no target") {
 		t.Errorf("RollingChange is %+v", c)
 	}
 	if changed, _ := after(time.Hour); changed {
 		t.Error("the status changed while nothing happened")
 	}
 	f.Scope.Draining = nil
-	if _, told := after(time.Second); len(told) > 0 || f.Group.Status.Drain != nil || rolling().Status != metav1.ConditionFalse {
+	if _, told := after(time.Second); len(told) > 0 ||
+		f.Group.Status.Drain != nil ||
+		rolling().Status != metav1.ConditionFalse {
 		t.Errorf("after the drain: events %v, %+v, %+v", told, f.Group.Status.Drain, rolling())
 	}
 }

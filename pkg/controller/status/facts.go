@@ -26,8 +26,8 @@ type GroupFacts struct {
 	Now    time.Time
 	// Err joins all errors of this pass.
 	Err error
-	// Unchecked is true until this process has finished one upkeep of the group's objects. Until then, Scope has no findings of
-	// the phases.
+	// Unchecked is true until this process has finished one upkeep of the group's objects. Until then, Scope has no
+	// findings of the phases.
 	Unchecked bool
 	// CutOff is set while a primary is up but the write Service is not known to route to it.
 	CutOff  *CutOff
@@ -91,8 +91,8 @@ func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 	return nil
 }
 
-// Overtaken reports whether the Lease record changed while the engine observed the servers. The facts are then inconsistent,
-// and the caller must not write the status.
+// Overtaken reports whether the Lease record changed while the engine observed the servers. The facts are then
+// inconsistent, and the caller must not write the status.
 func (f GroupFacts) Overtaken() bool {
 	return f.Report != nil && f.Report.Overtaken()
 }

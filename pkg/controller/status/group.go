@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// groupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory and the
-// history. Package requests writes the results of requests.
+// groupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory and
+// the history. Package requests writes the results of requests.
 func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.ObservedGeneration = f.Group.Generation
 	s.ReplicaStatuses = replicaStatuses(f)
@@ -36,13 +36,15 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if f.Report != nil {
 		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
 	}
-	s.Integrity = integrity(s.Integrity, primary.Manager, s.RestoreTest, f.Now, expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
+	s.Integrity = integrity(s.Integrity, primary.Manager, s.RestoreTest, f.Now,
+		expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
 	if !f.Unchecked {
 		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode)
 		s.SharedNodes = f.Scope.SharedNodes
 	}
 	restoring := restore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
-	setConditions(&s.Conditions, f.Group.Generation, f.Now, restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
+	setConditions(&s.Conditions, f.Group.Generation, f.Now,
+		restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
 	s.Phase, s.Reason = restoring.phase(groupPhase(f, s.Conditions))
 	if f.Report != nil {
 		fillProgress(f, s)
@@ -90,7 +92,10 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		s.CommitRule = serversRule(f, ruleBefore)
 	}
 	s.Authority = &v1alpha1.AuthorityStatus{
-		Holder: a.Holder.Replica, Epoch: a.Epoch, Stale: present(f, a.Stale), Operation: operationStatus(a.Operation),
+		Holder:    a.Holder.Replica,
+		Epoch:     a.Epoch,
+		Stale:     present(f, a.Stale),
+		Operation: operationStatus(a.Operation),
 	}
 	if a.Notes != nil {
 		s.Authority.MayHoldMore = slices.Clone(a.Notes.MayHoldMore)
@@ -119,8 +124,13 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 		return nil
 	}
 	out := &v1alpha1.OperationStatus{
-		ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target,
-		StartedAt: metav1.NewTime(op.StartedAt), Deadline: metav1.NewTime(op.Deadline),
+		ID:        op.ID,
+		Kind:      string(op.Kind),
+		Phase:     string(op.Phase),
+		From:      op.From,
+		Target:    op.Target,
+		StartedAt: metav1.NewTime(op.StartedAt),
+		Deadline:  metav1.NewTime(op.Deadline),
 	}
 	for _, s := range op.Steps {
 		out.Steps = append(out.Steps, v1alpha1.TimelineEntry{At: metav1.NewTime(s.At), What: s.What})
@@ -133,19 +143,22 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 	condition := func(t string) metav1.Condition { return FindCondition(conditions, t) }
 	configured := condition(v1alpha1.ConditionConfigured)
 	if f.Scope.Paused {
-		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused + " stops all changes; the servers keep running"
+		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused +
+			" stops all changes; the servers keep running"
 	}
 	if !f.Initialized() {
 		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), configured)
 	}
 	if f.Report == nil {
 		// The servers were not checked in this pass.
-		if f.Group.Status.Phase == v1alpha1.PhaseHealthy && condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
+		if f.Group.Status.Phase == v1alpha1.PhaseHealthy &&
+			condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
 			return v1alpha1.PhaseDegraded, notChecked(f.Err)
 		}
 		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notChecked(f.Err)
 	}
-	if op := f.Operation(); op != nil && condition(v1alpha1.ConditionFailoverBlocked).Reason != ag.ReasonPromotionRefused {
+	if op := f.Operation(); op != nil &&
+		condition(v1alpha1.ConditionFailoverBlocked).Reason != ag.ReasonPromotionRefused {
 		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
 		switch op.Kind {
 		case ag.OperationSwitchover, ag.OperationHandover:
@@ -183,19 +196,20 @@ func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.
 	case configured.Status == metav1.ConditionFalse:
 		return v1alpha1.PhasePending, configured.Message
 	case f.Scope.ReadyPods() < total:
-		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ReadyPods(), total) + awaitedText(f)
+		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ReadyPods(), total) +
+			awaitedText(f)
 	case len(f.setupBlocks()) > 0:
 		return v1alpha1.PhasePending, cannotCreate + strings.Join(f.setupBlocks(), "; ")
 	}
 	return v1alpha1.PhaseBootstrapping, "creating the availability group" + setupText(f)
 }
 
-// longStart is the age of a starting group after which its status says what it is waiting for. Earlier, that text would change
-// too often to be useful.
+// longStart is the age of a starting group after which its status says what it is waiting for. Earlier, that text would
+// change too often to be useful.
 const longStart = 2 * time.Minute
 
-// awaitedText returns what the creation of a group is waiting for, once it has taken longer than longStart. The typical case is
-// a group that was recreated on its old volumes and has a replica that does not start.
+// awaitedText returns what the creation of a group is waiting for, once it has taken longer than longStart. The typical
+// case is a group that was recreated on its old volumes and has a replica that does not start.
 func awaitedText(f GroupFacts) string {
 	if f.Report == nil || len(f.Report.Setup.Waiting) == 0 || f.Now.Sub(f.Group.CreationTimestamp.Time) < longStart {
 		return ""
@@ -203,7 +217,8 @@ func awaitedText(f GroupFacts) string {
 	return "; waiting because " + strings.Join(f.Report.Setup.Waiting, "; ")
 }
 
-// setupBlocks returns the messages of everything that blocks creating the group, or joining a replica, until a person acts.
+// setupBlocks returns the messages of everything that blocks creating the group, or joining a replica,
+// until a person acts.
 func (f GroupFacts) setupBlocks() []string {
 	if f.Report == nil {
 		return nil
@@ -237,7 +252,8 @@ func firstLine(s string) string {
 	return line
 }
 
-// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked values carry over.
+// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked
+// values carry over.
 func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	before := s.DeepCopy()
 	if f.CutOff != nil {
@@ -253,17 +269,23 @@ func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if f.CutOff != nil {
 		f.CutOff.overrule(f, before, s)
 	}
-	s.UnavailableDatabases = unavailableDatabases(f.Scope, s.PrimaryReplica, f.managerOf(s.PrimaryReplica), s.UnavailableDatabases)
+	s.UnavailableDatabases = unavailableDatabases(
+		f.Scope, s.PrimaryReplica, f.managerOf(s.PrimaryReplica), s.UnavailableDatabases,
+	)
 	summary.Group(s, before.Conditions, f.Now)
 }
 
 // keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.
 func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	for _, kind := range []string{v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange, v1alpha1.ConditionSettingsIgnored} {
+	for _, kind := range []string{
+		v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange,
+		v1alpha1.ConditionSettingsIgnored,
+	} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
 	}
 	for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
-		s.ReplicaStatuses[i].Outdated, s.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Outdated, before.ReplicaStatuses[i].Volume
+		s.ReplicaStatuses[i].Outdated, s.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Outdated,
+			before.ReplicaStatuses[i].Volume
 	}
 }
 

@@ -11,13 +11,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// primaryHealth returns the result of the newest health check of the primary that s names, or nil if there is none. It has no
-// value that changes while the result stays the same.
+// primaryHealth returns the result of the newest health check of the primary that s names, or nil if there is none. It
+// has no value that changes while the result stays the same.
 func primaryHealth(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.PrimaryHealthStatus {
 	if s.PrimaryReplica == "" {
 		return nil
 	}
-	h := &v1alpha1.PrimaryHealthStatus{Replica: s.PrimaryReplica, State: v1alpha1.HealthUnknown, Since: metav1.NewTime(f.Now)}
+	h := &v1alpha1.PrimaryHealthStatus{
+		Replica: s.PrimaryReplica,
+		State:   v1alpha1.HealthUnknown,
+		Since:   metav1.NewTime(f.Now),
+	}
 	before := s.PrimaryHealth
 	same := before != nil && before.Replica == h.Replica
 	h.Disabled = same && before.Disabled
@@ -78,14 +82,18 @@ func fillDiagnostics(h *v1alpha1.PrimaryHealthStatus, d *ag.Diagnostics, spec v1
 // healthCheckStaysOn names the replicas whose instance managers do not know healthCheck: Disabled.
 func healthCheckStaysOn(f GroupFacts) []string {
 	g := f.Group
-	if f.Report == nil || g.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled || g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
+	if f.Report == nil ||
+		g.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled ||
+		g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		return nil
 	}
 	var out []string
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
-		if older, hint := ag.OlderManager(r, ag.LevelDayTwo, advice.For(g.Namespace, g.Name)); older != "" && r.Mode != ag.ModeConfigurationOnly {
-			out = append(out, fmt.Sprintf("automaticFailover.healthCheck is Disabled, but %s, which still kills a primary after failed checks. To update it: %s",
+		if older, hint := ag.OlderManager(r, ag.LevelDayTwo, advice.For(g.Namespace, g.Name)); older != "" &&
+			r.Mode != ag.ModeConfigurationOnly {
+			out = append(out, fmt.Sprintf("automaticFailover.healthCheck is Disabled, but %s, "+
+				"which still kills a primary after failed checks. To update it: %s",
 				older, hint))
 		}
 	}

@@ -21,7 +21,11 @@ func nextStatus(f *GroupFacts) (written bool) {
 func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
-	f.Group.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{HealthCheckIntervalSeconds: 10, HealthCheckTimeoutSeconds: 15, HealthCheckFailures: 2}
+	f.Group.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{
+		HealthCheckIntervalSeconds: 10,
+		HealthCheckTimeoutSeconds:  15,
+		HealthCheckFailures:        2,
+	}
 	for i, tt := range []struct {
 		d         *ag.Diagnostics
 		state     v1alpha1.HealthState
@@ -30,18 +34,64 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 		written   bool
 	}{
 		{d: nil, state: v1alpha1.HealthUnknown, component: "", failures: 0, written: true},
-		{d: &ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthClean, component: "", failures: 0, written: true},
-		{d: &ag.Diagnostics{Ago: time.Second, System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthClean, component: "", failures: 0, written: false},
-		{d: &ag.Diagnostics{Ago: time.Hour, System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthUnknown, component: "", failures: 0, written: true},
-		{d: &ag.Diagnostics{System: 1, Resource: 2, QueryProcessing: 1}, state: v1alpha1.HealthWarning, component: "resource", failures: 0, written: true},
-		{d: &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 2}, state: v1alpha1.HealthError, component: "system", failures: 2, written: true},
-		{d: &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 3}, state: v1alpha1.HealthError, component: "system", failures: 2, written: false},
-		{d: &ag.Diagnostics{Error: "timeout", Failures: 1}, state: v1alpha1.HealthUnknown, component: "", failures: 1, written: true},
+		{
+			d:         &ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1},
+			state:     v1alpha1.HealthClean,
+			component: "",
+			failures:  0,
+			written:   true,
+		},
+		{
+			d:         &ag.Diagnostics{Ago: time.Second, System: 1, Resource: 1, QueryProcessing: 1},
+			state:     v1alpha1.HealthClean,
+			component: "",
+			failures:  0,
+			written:   false,
+		},
+		{
+			d:         &ag.Diagnostics{Ago: time.Hour, System: 1, Resource: 1, QueryProcessing: 1},
+			state:     v1alpha1.HealthUnknown,
+			component: "",
+			failures:  0,
+			written:   true,
+		},
+		{
+			d:         &ag.Diagnostics{System: 1, Resource: 2, QueryProcessing: 1},
+			state:     v1alpha1.HealthWarning,
+			component: "resource",
+			failures:  0,
+			written:   true,
+		},
+		{
+			d:         &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 2},
+			state:     v1alpha1.HealthError,
+			component: "system",
+			failures:  2,
+			written:   true,
+		},
+		{
+			d:         &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 3},
+			state:     v1alpha1.HealthError,
+			component: "system",
+			failures:  2,
+			written:   false,
+		},
+		{
+			d:         &ag.Diagnostics{Error: "timeout", Failures: 1},
+			state:     v1alpha1.HealthUnknown,
+			component: "",
+			failures:  1,
+			written:   true,
+		},
 	} {
 		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Diagnostics: tt.d}
 		written := nextStatus(&f)
 		h := f.Group.Status.PrimaryHealth
-		if h.Replica != "shop-0" || h.State != tt.state || h.Component != tt.component || h.Failures != tt.failures || written != tt.written {
+		if h.Replica != "shop-0" ||
+			h.State != tt.state ||
+			h.Component != tt.component ||
+			h.Failures != tt.failures ||
+			written != tt.written {
 			t.Errorf("check %d: got %+v, written: %v", i, h, written)
 		}
 	}
@@ -55,7 +105,10 @@ func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 	f.Report.Snapshot.Replicas[1].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
 	s := statusOf(f)
 	ignored := FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
-	if !s.PrimaryHealth.Disabled || !strings.Contains(ignored, "kubectl mssql restart shop shop-1 -n sales") || strings.Count(ignored, "-n sales") != strings.Count(ignored, "kubectl ") || strings.Contains(ignored, "shop-0") {
+	if !s.PrimaryHealth.Disabled ||
+		!strings.Contains(ignored, "kubectl mssql restart shop shop-1 -n sales") ||
+		strings.Count(ignored, "-n sales") != strings.Count(ignored, "kubectl ") ||
+		strings.Contains(ignored, "shop-0") {
 		t.Errorf("got %+v and %q", s.PrimaryHealth, ignored)
 	}
 }
@@ -71,14 +124,22 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		serves, written bool
 		says            string
 	}{
-		{lag: 5, serves: true, written: true, says: ""}, {lag: 31, serves: false, written: true, says: "30s"}, {lag: 65, serves: false, written: false, says: "30s"}, {lag: 58, serves: false, written: false, says: "30s"},
-		{lag: 130, serves: false, written: true, says: "120s"}, {lag: 115, serves: false, written: true, says: "60s"}, {lag: 125, serves: false, written: false, says: "60s"}, {lag: 3, serves: false, written: true, says: "30s"}, {lag: 3, serves: true, written: true, says: ""},
+		{lag: 5, serves: true, written: true, says: ""},
+		{lag: 31, serves: false, written: true, says: "30s"},
+		{lag: 65, serves: false, written: false, says: "30s"},
+		{lag: 58, serves: false, written: false, says: "30s"},
+		{lag: 130, serves: false, written: true, says: "120s"},
+		{lag: 115, serves: false, written: true, says: "60s"},
+		{lag: 125, serves: false, written: false, says: "60s"},
+		{lag: 3, serves: false, written: true, says: "30s"},
+		{lag: 3, serves: true, written: true, says: ""},
 	} {
 		r.Remote.Databases[0].LagSeconds = tt.lag
 		f.Scope.Pods[r.Name].Labels[v1alpha1.LabelServesReads] = map[bool]string{true: "true"}[tt.serves]
 		written := nextStatus(&f)
 		s := &f.Group.Status
-		named := s.Phase == v1alpha1.PhaseDegraded && strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
+		named := s.Phase == v1alpha1.PhaseDegraded &&
+			strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
 		if written != tt.written || (tt.says != "" && !named) || (tt.says == "" && s.Phase != v1alpha1.PhaseHealthy) {
 			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)
 		}
@@ -93,10 +154,17 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 	for attempts, want := range map[int32]string{2: v1alpha1.ReasonAsExpected, 3: v1alpha1.ReasonReplicaNotJoined} {
 		f := threeInStep()
 		f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
-		f.Report.Memory.Setup = []ag.SetupStep{{Step: "refused: join shop-2", Attempts: attempts, LastError: "Msg 47106"}}
+		f.Report.Memory.Setup = []ag.SetupStep{{
+			Step:      "refused: join shop-2",
+			Attempts:  attempts,
+			LastError: "Msg 47106",
+		}}
 		s := statusOf(f)
 		c := FindCondition(s.Conditions, v1alpha1.ConditionBootstrapFailed)
-		if c.Reason != want || s.Phase != v1alpha1.PhaseDegraded || (attempts == 3 && !strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106")) {
+		if c.Reason != want ||
+			s.Phase != v1alpha1.PhaseDegraded ||
+			(attempts == 3 &&
+				!strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106")) {
 			t.Errorf("%d attempts: got %s and %+v", attempts, s.Phase, c)
 		}
 	}

@@ -24,8 +24,10 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 		return
 	}
 	// The kubelet alternates between two messages while it retries a pull, and only the first has the cause.
-	if was := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady); was != nil && image.Reason == v1alpha1.ReasonImagePullFailed &&
-		was.Reason == image.Reason && was.ObservedGeneration == sc.Resource.GetGeneration() {
+	if was := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady); was != nil &&
+		image.Reason == v1alpha1.ReasonImagePullFailed &&
+		was.Reason == image.Reason &&
+		was.ObservedGeneration == sc.Resource.GetGeneration() {
 		image.Message = was.Message
 	}
 	verdicts[v1alpha1.ConditionImageReady] = Verdict{status: image.Status, reason: image.Reason, message: image.Message}
@@ -47,8 +49,12 @@ func fillVersion(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 	switch {
 	case r.Local.Err != nil && r.Local.Err.Has(ag.MsgUpgradeScripts):
 		s.State = "upgrading"
-	case s.Message == "" && r.Mode != ag.ModeConfigurationOnly && primary.Upgrades(r) && primary.Local.Role == ag.RolePrimary:
-		s.Message = "it runs " + ag.ProductName(r.Local.Version) + ", and gets no commits from the newer primary until it is upgraded"
+	case s.Message == "" &&
+		r.Mode != ag.ModeConfigurationOnly &&
+		primary.Upgrades(r) &&
+		primary.Local.Role == ag.RolePrimary:
+		s.Message = "it runs " + ag.ProductName(r.Local.Version) +
+			", and gets no commits from the newer primary until it is upgraded"
 	}
 }
 
@@ -57,5 +63,6 @@ func blockedWrites(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if !g.NeedsEverySecondary() {
 		return ""
 	}
-	return " (writes are blocked while a synchronous replica restarts, because commits need every secondary; one more replica avoids that)"
+	return " (writes are blocked while a synchronous replica restarts, because commits need every secondary; " +
+		"one more replica avoids that)"
 }

@@ -30,7 +30,8 @@ type InstanceFacts struct {
 	Backups scope.BackupReport
 }
 
-// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked values carry over.
+// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked
+// values carry over.
 func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	before := s.DeepCopy()
 	s.ObservedGeneration = f.Instance.Generation
@@ -51,8 +52,9 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 		available = yes(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
 	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven: // which has the same advice
 		node := f.Scope.NodesDown[0]
-		available = no(v1alpha1.ReasonNodeNotReady, "node "+node+" is not Ready, and the server stays down until it returns. "+
-			"If the machine is certainly powered off, confirm it: "+advice.TaintOutOfService(node))
+		available = no(v1alpha1.ReasonNodeNotReady,
+			"node "+node+" is not Ready, and the server stays down until it returns. "+
+				"If the machine is certainly powered off, confirm it: "+advice.TaintOutOfService(node))
 	case configured.status != "True":
 		available = no(configured.reason, configured.message)
 	}
@@ -92,12 +94,15 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(conditions, f.Backups)))
 	s.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
-		s.Integrity = integrity(s.Integrity, f.Manager, s.RestoreTest, f.Now, expectedDatabases(nil, s.Restore, f.Now)...)
+		s.Integrity = integrity(
+			s.Integrity, f.Manager, s.RestoreTest, f.Now, expectedDatabases(nil, s.Restore, f.Now)...,
+		)
 	}
 	if p := f.Manager.Product; p != nil {
 		s.AutoCloseDatabases = p.AutoClose
 	}
-	s.Volume, s.Volumes = volumeStatus(f.Scope, f.Instance.ReplicaName(), v1alpha1.VolumeData), otherVolumes(f.Scope, f.Instance.ReplicaName())
+	s.Volume, s.Volumes = volumeStatus(f.Scope, f.Instance.ReplicaName(), v1alpha1.VolumeData),
+		otherVolumes(f.Scope, f.Instance.ReplicaName())
 	s.Drain = drainStatus(f.Scope, s.Drain, f.Now, func(string) string { return "" })
 	f.fillStorage(before, s)
 	switch {
@@ -116,7 +121,8 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	case configured.status == "True":
 		s.Phase = v1alpha1.PhaseStarting
 		s.Reason = available.message
-	case configured.reason == v1alpha1.ReasonServerDoesNotStart, configured.reason == v1alpha1.ReasonVolumeLost && len(f.Scope.Lost) > 0:
+	case configured.reason == v1alpha1.ReasonServerDoesNotStart,
+		configured.reason == v1alpha1.ReasonVolumeLost && len(f.Scope.Lost) > 0:
 		s.Phase = v1alpha1.PhaseFailed
 		s.Reason = configured.message
 	default:
@@ -155,7 +161,8 @@ func instanceRolling(f InstanceFacts) Verdict {
 		return yes(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
 	case len(f.Scope.Outdated) > 0 && f.Scope.Waits != "":
 		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
-	case was.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "": // the pass has not looked at the window
+	// the pass has not looked at the window
+	case was.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "":
 		return yes(was.Reason, was.Message)
 	case len(f.Scope.Outdated) > 0:
 		return yes(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
@@ -172,7 +179,11 @@ func moveReady(sc *scope.Scope) Verdict {
 	case sc.Move.Obstacle != "":
 		return no(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)
 	case !sc.Move.Recorded:
-		return Verdict{status: metav1.ConditionUnknown, reason: v1alpha1.ReasonStarting, message: "the volumes are checked when the pod has started"}
+		return Verdict{
+			status:  metav1.ConditionUnknown,
+			reason:  v1alpha1.ReasonStarting,
+			message: "the volumes are checked when the pod has started",
+		}
 	}
 	return yes(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")
 }

@@ -10,10 +10,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// integrity names the databases of a primary that no recent check covers. While it does not report, the last names stay, and the
-// others are unknown. A server that has never answered has no status. Its report can be a minute old, so the result is also
-// unknown while that has no database, or lacks one of expected.
-func integrity(was *v1alpha1.IntegrityStatus, m ag.Manager, tests *v1alpha1.RestoreTestStatus, now time.Time, expected ...string) *v1alpha1.IntegrityStatus {
+// integrity names the databases of a primary that no recent check covers. While it does not report, the last names
+// stay, and the others are unknown. A server that has never answered has no status. Its report can be a minute old, so
+// the result is also unknown while that has no database, or lacks one of expected.
+func integrity(
+	was *v1alpha1.IntegrityStatus,
+	m ag.Manager,
+	tests *v1alpha1.RestoreTestStatus,
+	now time.Time,
+	expected ...string,
+) *v1alpha1.IntegrityStatus {
 	if was == nil && m.Backups == nil {
 		return nil
 	}
@@ -41,11 +47,15 @@ func integrity(was *v1alpha1.IntegrityStatus, m ag.Manager, tests *v1alpha1.Rest
 			s.Unchecked = append(s.Unchecked, d.Name)
 		}
 	}
-	s.Unknown = len(seen) == 0 || slices.ContainsFunc(expected, func(name string) bool { return !seen[strings.ToLower(name)] && !m.Restores.Has(name) })
+	s.Unknown = len(seen) == 0 ||
+		slices.ContainsFunc(expected, func(name string) bool {
+			return !seen[strings.ToLower(name)] && !m.Restores.Has(name)
+		})
 	return s
 }
 
-// expectedDatabases are those that this pass has seen on a server, and those of a recovery that ended less than five minutes ago.
+// expectedDatabases are those that this pass has seen on a server, and those of a recovery that ended
+// less than five minutes ago.
 func expectedDatabases(seen []ag.UserDatabase, r *v1alpha1.ServerRestoreStatus, now time.Time) (names []string) {
 	for _, d := range seen {
 		names = append(names, d.Name)

@@ -14,11 +14,23 @@ import (
 func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 	t.Parallel()
 	at := metav1.NewTime(time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC))
-	m := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{
-		Databases: []ag.DatabaseIdentity{{Name: "checked"}, {Name: "proven"}, {Name: "failed"}, {Name: "never"}}, Checked: map[string]time.Time{"checked": at.Time},
-	}}
-	tests := &v1alpha1.RestoreTestStatus{Databases: []v1alpha1.ProvenDatabase{{Name: "proven", ProvenAt: &at}, {Name: "failed", ProvenAt: &at, Failure: "8928"}}}
-	for days, want := range map[int]string{13: "{2 [failed never] false}", 15: "{4 [checked proven failed never] false}"} {
+	m := ag.Manager{
+		Reach: ag.ReachOK,
+		Backups: &ag.BackupHistory{
+			Databases: []ag.DatabaseIdentity{{Name: "checked"}, {Name: "proven"}, {Name: "failed"}, {Name: "never"}},
+			Checked:   map[string]time.Time{"checked": at.Time},
+		},
+	}
+	tests := &v1alpha1.RestoreTestStatus{
+		Databases: []v1alpha1.ProvenDatabase{
+			{Name: "proven", ProvenAt: &at},
+			{Name: "failed", ProvenAt: &at, Failure: "8928"},
+		},
+	}
+	for days, want := range map[int]string{
+		13: "{2 [failed never] false}",
+		15: "{4 [checked proven failed never] false}",
+	} {
 		s := integrity(nil, m, tests, at.AddDate(0, 0, days))
 		if fmt.Sprint(*s) != want {
 			t.Errorf("after %d days: %v", days, s)
@@ -36,10 +48,15 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 			t.Errorf("%+v: %v", m, s)
 		}
 	}
-	if s := integrity(nil, unreadable, nil, now); s == nil || !s.Unknown || integrity(nil, ag.Manager{}, nil, now) != nil {
+	if s := integrity(nil, unreadable, nil, now); s == nil ||
+		!s.Unknown ||
+		integrity(nil, ag.Manager{}, nil, now) != nil {
 		t.Errorf("without an earlier status: %v", s)
 	}
-	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}}}, nil, now); s.Unknown {
+	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.Manager{
+		Reach:   ag.ReachOK,
+		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}},
+	}, nil, now); s.Unknown {
 		t.Error("a report does not end it")
 	}
 }
@@ -49,9 +66,15 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 	t.Parallel()
 	f := groupAtRest()
 	p := f.Report.Snapshot.Find(f.Holder())
-	checked := &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}, Checked: map[string]time.Time{"hr": f.Now}}
+	checked := &ag.BackupHistory{
+		Databases: []ag.DatabaseIdentity{{Name: "hr"}},
+		Checked:   map[string]time.Time{"hr": f.Now},
+	}
 	restored := func(ago time.Duration) *v1alpha1.ServerRestoreStatus {
-		return &v1alpha1.ServerRestoreStatus{CompletedAt: new(metav1.NewTime(f.Now.Add(-ago))), Databases: []v1alpha1.RestoredDatabase{{Name: "hr"}, {Name: "crm"}}}
+		return &v1alpha1.ServerRestoreStatus{
+			CompletedAt: new(metav1.NewTime(f.Now.Add(-ago))),
+			Databases:   []v1alpha1.RestoredDatabase{{Name: "hr"}, {Name: "crm"}},
+		}
 	}
 	for name, c := range map[string]struct {
 		history *ag.BackupHistory
@@ -59,11 +82,21 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 		restore *v1alpha1.ServerRestoreStatus
 		unknown bool
 	}{
-		"no database":            {history: &ag.BackupHistory{}, seen: nil, restore: nil, unknown: true},
-		"all of them":            {history: checked, seen: []ag.UserDatabase{{Name: "hr"}}, restore: nil, unknown: false},
-		"the server has another": {history: checked, seen: []ag.UserDatabase{{Name: "crm"}, {Name: "hr"}}, restore: nil, unknown: true},
-		"one was just restored":  {history: checked, seen: nil, restore: restored(time.Minute), unknown: true},
-		"that one was dropped":   {history: checked, seen: nil, restore: restored(time.Hour), unknown: false},
+		"no database": {history: &ag.BackupHistory{}, seen: nil, restore: nil, unknown: true},
+		"all of them": {
+			history: checked,
+			seen:    []ag.UserDatabase{{Name: "hr"}},
+			restore: nil,
+			unknown: false,
+		},
+		"the server has another": {
+			history: checked,
+			seen:    []ag.UserDatabase{{Name: "crm"}, {Name: "hr"}},
+			restore: nil,
+			unknown: true,
+		},
+		"one was just restored": {history: checked, seen: nil, restore: restored(time.Minute), unknown: true},
+		"that one was dropped":  {history: checked, seen: nil, restore: restored(time.Hour), unknown: false},
 	} {
 		p.Manager.Reach = ag.ReachOK
 		p.Manager.Backups = c.history

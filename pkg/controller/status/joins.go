@@ -8,13 +8,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// notJoined returns the verdict for BootstrapFailed of a group that exists, and whether a secondary keeps failing to join it.
+// notJoined returns the verdict for BootstrapFailed of a group that exists, and whether a secondary keeps
+// failing to join it.
 func notJoined(f GroupFacts) (Verdict, bool) {
 	var failed []string
 	for _, s := range agops.JoinRefusals(f.Report.Memory) {
 		if s.Attempts >= bootstrapLimit {
-			failed = append(failed, fmt.Sprintf("%s failed at least %d times, the last time with: %s", s.Step, bootstrapLimit, s.LastError))
+			failed = append(failed,
+				fmt.Sprintf("%s failed at least %d times, the last time with: %s", s.Step, bootstrapLimit, s.LastError))
 		}
 	}
-	return yes(v1alpha1.ReasonReplicaNotJoined, strings.Join(failed, "; ")+". The operator keeps trying"), len(failed) > 0
+	return yes(v1alpha1.ReasonReplicaNotJoined,
+		strings.Join(failed, "; ")+". The operator keeps trying"), len(failed) > 0
 }

@@ -14,15 +14,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// encryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if every data replica
-// has reported, and stays False until then.
+// encryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if every
+// data replica has reported, and stays False until then.
 func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	r := f.Report
-	replicas := slices.DeleteFunc(slices.Clone(r.Snapshot.Replicas), func(x ag.Replica) bool { return x.Mode == ag.ModeConfigurationOnly })
+	replicas := slices.DeleteFunc(slices.Clone(r.Snapshot.Replicas), func(x ag.Replica) bool {
+		return x.Mode == ag.ModeConfigurationOnly
+	})
 	var missing []string
 	for _, c := range r.Memory.Certificates {
 		if lacking := c.Lacking(r.Snapshot); len(lacking) > 0 {
-			missing = append(missing, fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), c, c.Progress()))
+			missing = append(missing,
+				fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), c, c.Progress()))
 		}
 	}
 	keys := masterKeys(replicas, r.Policy)
@@ -30,7 +33,8 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 	switch {
 	case len(now) > 0:
-		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now", humanize.Some(now, mostNamed), f.Holder())
+		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now",
+			humanize.Some(now, mostNamed), f.Holder())
 		return no(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+firstSentences(append(closed, missing...))), true
 	case len(missing) > 0:
 		return no(v1alpha1.ReasonCertificateMissing, firstSentences(append(missing, closed...))), true
@@ -43,18 +47,22 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 		older, command := ag.OlderManager(&x, ag.LevelKeys, r.Policy.Commands())
 		switch k := x.Manager.Keys; {
 		case older != "":
-			return unsure(v1alpha1.ReasonManagerOutdated, older+", so its certificates are neither checked nor copied. To update it: "+command), true
+			return unsure(v1alpha1.ReasonManagerOutdated,
+				older+", so its certificates are neither checked nor copied. To update it: "+command), true
 		case k == nil:
 			return unsure(v1alpha1.ReasonNotChecked, notReported(x.Name)), was.Status != metav1.ConditionFalse
 		case k.CertificatesCut || k.MasterKeysCut:
-			return unsure(v1alpha1.ReasonNotChecked, x.Name+" has too many certificates or master keys to report, so you must keep them equal on all replicas"), true
+			return unsure(v1alpha1.ReasonNotChecked,
+				x.Name+" has too many certificates or master keys to report, so you must keep them equal "+
+					"on all replicas"), true
 		}
 	}
-	return yes(v1alpha1.ReasonAsExpected, "every data replica has the certificates and the passwords of master keys that the databases need"), true
+	return yes(v1alpha1.ReasonAsExpected,
+		"every data replica has the certificates and the passwords of master keys that the databases need"), true
 }
 
-// masterKeys returns those that any replica reports, because a new primary may not show a key that it cannot open. The replicas
-// of a contained group share one service master key.
+// masterKeys returns those that any replica reports, because a new primary may not show a key that it cannot open. The
+// replicas of a contained group share one service master key.
 func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
 	if p.Contained || len(replicas) < 2 {
 		return nil
@@ -66,8 +74,9 @@ func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
 	return slices.Compact(all)
 }
 
-// closedMasterKeys has a sentence for each key whose password a replica lacks. The primary needs it too: once another replica has
-// opened the key, that one's service master key encrypts it. onPrimary are the databases whose password primary lacks.
+// closedMasterKeys has a sentence for each key whose password a replica lacks. The primary needs it too:
+// once another replica has opened the key, that one's service master key encrypts it. onPrimary are the
+// databases whose password primary lacks.
 func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string) (texts, onPrimary []string) {
 	for _, key := range keys {
 		var lacking []string
@@ -80,15 +89,18 @@ func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string
 			onPrimary = append(onPrimary, key.Database)
 		}
 		if len(lacking) > 0 {
-			texts = append(texts, fmt.Sprintf("the master key of database %s can fail to open on a primary without its password (Msg 15581); "+
-				"set spec.masterKeyPasswordSecretRef of its SQLServerDatabase and see the condition MasterKeyReady there, or run on %s, with the password of that key: %s",
+			texts = append(texts, fmt.Sprintf("the master key of database %s can fail to open on a primary without "+
+				"its password (Msg 15581); "+
+				"set spec.masterKeyPasswordSecretRef of its SQLServerDatabase and see the condition MasterKeyReady "+
+				"there, or run on %s, with the password of that key: %s",
 				key.Database, strings.Join(lacking, ", "), tsql.StoreMasterKeyPasswordManually(key.Database)))
 		}
 	}
 	return texts, onPrimary
 }
 
-// successor returns the primary if its databases may come from another server, or "". The first one opens its keys without passwords.
+// successor returns the primary if its databases may come from another server, or "". The first one opens
+// its keys without passwords.
 func successor(f GroupFacts) string {
 	moved := func(c ag.RoleChange) bool {
 		return c.Result == ag.ChangeDone && c.Kind != ag.ChangeBootstrap && c.From != c.To

@@ -32,21 +32,58 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		reason, says string
 	}{
 		"nothing is encrypted": {change: func(facts) {}, reason: "", says: ""},
-		"a certificate":        {change: certificate, reason: "CertificateMissing", says: "missing on shop-1, shop-2: certificate 0xAA of database orders; it failed"},
-		"a master key":         {change: masterKey(0, 1), reason: "MasterKeyPasswordMissing", says: "on shop-0, shop-2, with the password of that key: EXEC sp_control_dbmasterkey_password @db_name = N'orders'"},
-		"after a failover": {change: func(f facts) {
-			masterKey(1)(f)
-			f.Report.Memory.History = []ag.RoleChange{{From: "shop-1", To: "shop-0", Result: ag.ChangeDone}}
-		}, reason: "MasterKeyMayNotOpen", says: "database orders may not open on the primary shop-0"},
-		"that of the last primary":  {change: masterKey(1), reason: "MasterKeyPasswordMissing", says: "database orders"},
+		"a certificate": {
+			change: certificate,
+			reason: "CertificateMissing",
+			says:   "missing on shop-1, shop-2: certificate 0xAA of database orders; it failed",
+		},
+		"a master key": {
+			change: masterKey(0, 1),
+			reason: "MasterKeyPasswordMissing",
+			says: "on shop-0, shop-2, with the password of that key: EXEC sp_control_dbmasterkey_password " +
+				"@db_name = N'orders'",
+		},
+		"after a failover": {
+			change: func(f facts) {
+				masterKey(1)(f)
+				f.Report.Memory.History = []ag.RoleChange{{From: "shop-1", To: "shop-0", Result: ag.ChangeDone}}
+			},
+			reason: "MasterKeyMayNotOpen",
+			says:   "database orders may not open on the primary shop-0",
+		},
+		"that of the last primary": {
+			change: masterKey(1),
+			reason: "MasterKeyPasswordMissing",
+			says:   "database orders",
+		},
 		"every replica can open it": {change: masterKey(0, 0, 1, 2), reason: "AsExpected", says: ""},
-		"a contained group":         {change: func(f facts) { masterKey(0)(f); f.Report.Policy.Contained = true }, reason: "", says: ""},
-		"a replica is silent":       {change: func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.Manager{} }, reason: "NotChecked", says: "shop-2"},
-		"a manager of 0.3.0":        {change: func(f facts) { masterKey(0, 0, 1)(f); manager(f, 2).Keys, manager(f, 2).Level = nil, 3 }, reason: "ManagerOutdated", says: "restart shop shop-2"},
-		"the one that knew is silent": {change: func(f facts) {
-			*manager(f, 0) = ag.Manager{}
-			f.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncryptionKeysInSync, Status: "False", Reason: "MasterKeyPasswordMissing"}}
-		}, reason: "", says: ""},
+		"a contained group": {
+			change: func(f facts) { masterKey(0)(f); f.Report.Policy.Contained = true },
+			reason: "",
+			says:   "",
+		},
+		"a replica is silent": {
+			change: func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.Manager{} },
+			reason: "NotChecked",
+			says:   "shop-2",
+		},
+		"a manager of 0.3.0": {
+			change: func(f facts) { masterKey(0, 0, 1)(f); manager(f, 2).Keys, manager(f, 2).Level = nil, 3 },
+			reason: "ManagerOutdated",
+			says:   "restart shop shop-2",
+		},
+		"the one that knew is silent": {
+			change: func(f facts) {
+				*manager(f, 0) = ag.Manager{}
+				f.Group.Status.Conditions = []metav1.Condition{{
+					Type:   v1alpha1.ConditionEncryptionKeysInSync,
+					Status: "False",
+					Reason: "MasterKeyPasswordMissing",
+				}}
+			},
+			reason: "",
+			says:   "",
+		},
 	} {
 		f := groupAtRest()
 		for i := range f.Report.Snapshot.Replicas {
@@ -57,7 +94,8 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		}
 		f.Report.Policy.Name = "shop"
 		c.change(&f)
-		if v := groupConditions(f)[v1alpha1.ConditionEncryptionKeysInSync]; v.reason != c.reason || !strings.Contains(v.message, c.says) {
+		if v := groupConditions(f)[v1alpha1.ConditionEncryptionKeysInSync]; v.reason != c.reason ||
+			!strings.Contains(v.message, c.says) {
 			t.Errorf("%s: got %+v", name, v)
 		}
 	}

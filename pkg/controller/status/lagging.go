@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// withLagging adds to the verdict for Healthy the replicas that get no readers because of their lag. It is no part of healthy,
-// because a rollout or a drain must not wait for them.
+// withLagging adds to the verdict for Healthy the replicas that get no readers because of their lag. It is no part of
+// healthy, because a rollout or a drain must not wait for them.
 func withLagging(f GroupFacts, v Verdict) Verdict {
 	var lagging []string
 	for i := range f.Report.Snapshot.Replicas {
@@ -31,20 +31,27 @@ func withLagging(f GroupFacts, v Verdict) Verdict {
 	return v
 }
 
-// lagText says that a replica is out of the read Service for its lag, or is "". The figure is the limit, doubled as often as
-// the lag allows. It stays until it is wrong or far too low, so that a lag that wavers writes no status.
+// lagText says that a replica is out of the read Service for its lag, or is "". The figure is the limit, doubled as
+// often as the lag allows. It stays until it is wrong or far too low, so that a lag that wavers writes no status.
 func lagText(f GroupFacts, r *ag.Replica) string {
 	limit := f.Group.Spec.ReadOnlyListener.MaxLagSeconds
 	pod := f.Scope.Pods[r.Name]
-	if limit == nil || *limit <= 0 || !f.Group.ReadOnlyListenerEnabled() || !r.Readable || r.Remote == nil || r.Local.Role != ag.RoleSecondary {
+	if limit == nil ||
+		*limit <= 0 ||
+		!f.Group.ReadOnlyListenerEnabled() ||
+		!r.Readable ||
+		r.Remote == nil ||
+		r.Local.Role != ag.RoleSecondary {
 		return ""
 	}
 	if ok, _ := replicaInStep(f, r); !ok || pod.Labels[v1alpha1.LabelServesReads] == "true" {
 		return ""
 	}
 	text := func(seconds int64) string {
-		return fmt.Sprintf("%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
-			r.Name, seconds, f.Group.ReadOnlyListenerName(), *limit)
+		return fmt.Sprintf(
+			"%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
+			r.Name, seconds, f.Group.ReadOnlyListenerName(), *limit,
+		)
 	}
 	before := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
 	lag, _ := ag.WorstLag(r.Remote.Databases)

@@ -31,7 +31,9 @@ func damage(f GroupFacts, r *ag.Replica) string {
 	}
 	var found []string
 	for _, d := range r.Local.Databases {
-		i := slices.IndexFunc(r.Manager.Damaged, func(x ag.DamagedDatabase) bool { return strings.EqualFold(x.Name, d.Name) })
+		i := slices.IndexFunc(r.Manager.Damaged, func(x ag.DamagedDatabase) bool {
+			return strings.EqualFold(x.Name, d.Name)
+		})
 		switch {
 		case len(found) == mostDamaged:
 		case d.State == ag.DatabaseSuspect:
@@ -43,8 +45,10 @@ func damage(f GroupFacts, r *ag.Replica) string {
 	if len(found) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s. Check the disk, and that the primary's copy is intact. Then rebuild the replica on a new volume: %s",
-		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(r.Name))
+	return fmt.Sprintf(
+		"%s. Check the disk, and that the primary's copy is intact. Then rebuild the replica on a new volume: %s",
+		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(r.Name),
+	)
 }
 
 // mostDamaged is the number of damaged databases that a message names for one replica.
@@ -64,7 +68,8 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 	all := slices.Concat(lost, damaged)
 	if len(all) == 0 {
 		// Until the first upkeep of this process nothing is known about lost volumes.
-		if was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked); f.Unchecked && was.Reason == v1alpha1.ReasonVolumeLost {
+		if was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked); f.Unchecked &&
+			was.Reason == v1alpha1.ReasonVolumeLost {
 			return yes(was.Reason, was.Message)
 		}
 		return others
@@ -75,7 +80,8 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 	return yes(all[0].Reason, scope.ProblemText(all))
 }
 
-// withMissingCopies corrects the verdict for FailoverBlocked of a group without a primary whose replicas have lost their volumes.
+// withMissingCopies corrects the verdict for FailoverBlocked of a group without a primary whose replicas
+// have lost their volumes.
 func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 	if !f.Initialized() || f.Writes().PrimaryUp() {
 		return v
@@ -93,15 +99,19 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 	}
 	switch {
 	case copies == 0:
-		return yes(v1alpha1.ReasonVolumeLost, fmt.Sprintf("no copy of %s is left: every replica has lost its volume. %s", f.Group.Name, scope.RestoreAdvice(f.Scope.Server)))
+		return yes(v1alpha1.ReasonVolumeLost, fmt.Sprintf(
+			"no copy of %s is left: every replica has lost its volume. %s",
+			f.Group.Name, scope.RestoreAdvice(f.Scope.Server),
+		))
 	case len(missing) > 0 && v.reason == v1alpha1.ReasonNotEnoughAnswers:
-		v.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s", humanize.Names(missing), v.message)
+		v.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s",
+			humanize.Names(missing), v.message)
 	}
 	return v
 }
 
-// withoutCopy reports whether a replica is known to have no databases: its server is blank, or its volume is gone and no
-// server responds.
+// withoutCopy reports whether a replica is known to have no databases: its server is blank, or its volume
+// is gone and no server responds.
 func withoutCopy(r *ag.Replica) bool {
 	held := r.Pod.VolumeLoss == ag.VolumeDeleting && r.Pod.Node != "" && !r.Pod.Terminating
 	return agops.Blank(r) || (r.Pod.VolumeLoss != ag.VolumePresent && r.Local.Reach != ag.ReachOK && !held)

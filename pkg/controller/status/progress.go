@@ -14,14 +14,14 @@ const (
 	mostFindings = 16
 	// shortWait is the longest wait that the status shows without a deadline.
 	shortWait = time.Second
-	// sameInstant is the largest difference between two deadlines that count as the same. Deadlines vary between passes,
-	// because waits are counted in whole seconds from the start of a pass.
+	// sameInstant is the largest difference between two deadlines that count as the same. Deadlines vary between
+	// passes, because waits are counted in whole seconds from the start of a pass.
 	sameInstant = 3 * time.Second
 )
 
-// fillProgress writes which replica would be promoted, what the engine is waiting for, and its findings. A healthy, paused or
-// uninitialized group shows no wait and no findings. A wait has a deadline instead of a remaining time, so that the status does
-// not change while nothing happens.
+// fillProgress writes which replica would be promoted, what the engine is waiting for, and its findings. A healthy,
+// paused or uninitialized group shows no wait and no findings. A wait has a deadline instead of a remaining time, so
+// that the status does not change while nothing happens.
 func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	d := f.Report.Decision
 	s.Elected = elected(f)
@@ -42,8 +42,8 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// elected returns the replica that would be promoted: the target of the current operation once fencing is over, and otherwise
-// the engine's choice.
+// elected returns the replica that would be promoted: the target of the current operation once fencing is over, and
+// otherwise the engine's choice.
 func elected(f GroupFacts) string {
 	if op := f.Operation(); op != nil && op.Target != "" && op.Phase != ag.PhaseFencing {
 		return op.Target

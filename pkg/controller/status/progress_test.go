@@ -19,7 +19,10 @@ func suspected(left time.Duration) GroupFacts {
 	f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
 	f.Report.Decision.Elected = "shop-1"
-	f.Report.Decision.Findings = []ag.Finding{{Replica: "shop-0", Message: "it does not respond and its Lease is not renewed"}}
+	f.Report.Decision.Findings = []ag.Finding{{
+		Replica: "shop-0",
+		Message: "it does not respond and its Lease is not renewed",
+	}}
 	f.Report.Decision.Wait = &ag.Wait{Until: statustest.Now.Add(left), For: "the suspicion against shop-0"}
 	return f
 }
@@ -28,7 +31,10 @@ func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 	t.Parallel()
 	got := statusOf(suspected(12 * time.Second))
 	until := metav1.NewTime(statustest.Now.Add(12 * time.Second))
-	if diff := cmp.Diff(&v1alpha1.WaitStatus{For: "the suspicion against shop-0", Until: &until}, got.Waiting); diff != "" {
+	if diff := cmp.Diff(&v1alpha1.WaitStatus{
+		For:   "the suspicion against shop-0",
+		Until: &until,
+	}, got.Waiting); diff != "" {
 		t.Errorf("the wait:\n%s", diff)
 	}
 	want := []v1alpha1.FindingStatus{{Replica: "shop-0", Message: "it does not respond and its Lease is not renewed"}}
@@ -75,6 +81,7 @@ func TestTheTargetOfAPromotionIsWhoIsElected(t *testing.T) {
 	f := suspected(time.Second)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhasePromoting, Target: "shop-2"}
 	if got := statusOf(f); got.Elected != "shop-2" || got.Waiting == nil || got.Waiting.Until != nil {
-		t.Errorf("elected %q, waiting %+v: a wait of one beat has no end that is worth a write", got.Elected, got.Waiting)
+		t.Errorf("elected %q, waiting %+v: a wait of one beat has no end that is worth a write",
+			got.Elected, got.Waiting)
 	}
 }

@@ -19,7 +19,8 @@ import (
 // mostDatabases is the number of databases that the status lists for one replica.
 const mostDatabases = 20
 
-// replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it does not change at rest.
+// replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it
+// does not change at rest.
 func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	readiness := map[string]ag.Readiness{}
 	if f.Report != nil {
@@ -68,8 +69,8 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	return out
 }
 
-// keepSeen copies the previous status of a replica that this pass could not check, and says in the message that it is the last
-// known state. It copies only if the pod was ready then and is ready now.
+// keepSeen copies the previous status of a replica that this pass could not check, and says in the message that it is
+// the last known state. It copies only if the pod was ready then and is ready now.
 func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 	why := notChecked(f.Err)
 	if s.Ready {
@@ -144,8 +145,8 @@ func fillReplica(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 	}
 }
 
-// databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view to the secondary's
-// own.
+// databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view
+// to the secondary's own.
 func databaseViews(r *ag.Replica) []ag.Database {
 	if r.Local.Role != ag.RolePrimary && r.Remote != nil && len(r.Remote.Databases) > 0 {
 		return r.Remote.Databases
@@ -155,7 +156,9 @@ func databaseViews(r *ag.Replica) []ag.Database {
 
 // worstSync returns the worst synchronization state of the replica's databases, or ag.SyncUnknown if none was observed.
 func worstSync(r *ag.Replica) ag.SyncState {
-	order := []ag.SyncState{ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized}
+	order := []ag.SyncState{
+		ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized,
+	}
 	seen := map[ag.SyncState]bool{}
 	for _, d := range databaseViews(r) {
 		seen[d.Sync] = true
@@ -177,7 +180,12 @@ func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 		if DatabaseCaughtUp(r, d) {
 			continue
 		}
-		s := v1alpha1.ReplicaDatabaseStatus{Name: d.Name, State: string(d.State), SynchronizationState: string(d.Sync), Suspended: d.Suspended}
+		s := v1alpha1.ReplicaDatabaseStatus{
+			Name:                 d.Name,
+			State:                string(d.State),
+			SynchronizationState: string(d.Sync),
+			Suspended:            d.Suspended,
+		}
 		if d.Suspended {
 			s.Message = "suspended: " + d.SuspendReason
 		}
@@ -186,8 +194,8 @@ func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 	return out
 }
 
-// DatabaseCaughtUp reports whether a database is not suspended and is SYNCHRONIZED or, on an asynchronous replica, at least
-// SYNCHRONIZING.
+// DatabaseCaughtUp reports whether a database is not suspended and is SYNCHRONIZED or, on an asynchronous
+// replica, at least SYNCHRONIZING.
 func DatabaseCaughtUp(r *ag.Replica, d ag.Database) bool {
 	if d.Suspended {
 		return false
@@ -260,7 +268,8 @@ func replicaMessage(f GroupFacts, r *ag.Replica) string {
 		return r.Local.Err.Message
 	}
 	if r.Remote != nil && !r.Remote.Connected && r.Remote.LastConnectText != "" && r.Local.Role != ag.RolePrimary {
-		return fmt.Sprintf("the last connection failed with error %d: %s", r.Remote.LastConnectError, r.Remote.LastConnectText)
+		return fmt.Sprintf("the last connection failed with error %d: %s",
+			r.Remote.LastConnectError, r.Remote.LastConnectText)
 	}
 	return strings.TrimPrefix(lagText(f, r), r.Name+" ")
 }

@@ -15,16 +15,48 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		change func(*v1alpha1.SQLServerAvailabilityGroup)
 		want   string
 	}{
-		"all is well":                     {order: v1alpha1.Request{}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ""},
-		"the primary is the expected one": {order: v1alpha1.Request{ExpectedPrimary: "shop-0"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ""},
-		"the primary has moved":           {order: v1alpha1.Request{ExpectedPrimary: "shop-1"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ag.ReasonStaleView},
-		"the primary has moved since it began": {order: v1alpha1.Request{ExpectedPrimary: "shop-1"}, change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Result: v1alpha1.RequestRunning}
-		}, want: ""},
-		"no such replica":                  {order: v1alpha1.Request{Target: "shop-7"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ag.ReasonUnknownReplica},
-		"its target is fenced":             {order: v1alpha1.Request{Target: "shop-2"}, change: fence("shop-2"), want: v1alpha1.ReasonReplicaFenced},
-		"another is fenced":                {order: v1alpha1.Request{Target: "shop-1"}, change: fence("shop-2"), want: ""},
-		"one of all is fenced":             {order: v1alpha1.Request{}, change: fence("shop-2"), want: v1alpha1.ReasonReplicaFenced},
+		"all is well": {
+			order:  v1alpha1.Request{},
+			change: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			want:   "",
+		},
+		"the primary is the expected one": {
+			order:  v1alpha1.Request{ExpectedPrimary: "shop-0"},
+			change: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			want:   "",
+		},
+		"the primary has moved": {
+			order:  v1alpha1.Request{ExpectedPrimary: "shop-1"},
+			change: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			want:   ag.ReasonStaleView,
+		},
+		"the primary has moved since it began": {
+			order: v1alpha1.Request{ExpectedPrimary: "shop-1"},
+			change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Result: v1alpha1.RequestRunning}
+			},
+			want: "",
+		},
+		"no such replica": {
+			order:  v1alpha1.Request{Target: "shop-7"},
+			change: func(*v1alpha1.SQLServerAvailabilityGroup) {},
+			want:   ag.ReasonUnknownReplica,
+		},
+		"its target is fenced": {
+			order:  v1alpha1.Request{Target: "shop-2"},
+			change: fence("shop-2"),
+			want:   v1alpha1.ReasonReplicaFenced,
+		},
+		"another is fenced": {
+			order:  v1alpha1.Request{Target: "shop-1"},
+			change: fence("shop-2"),
+			want:   "",
+		},
+		"one of all is fenced": {
+			order:  v1alpha1.Request{},
+			change: fence("shop-2"),
+			want:   v1alpha1.ReasonReplicaFenced,
+		},
 		"a replica that is gone is fenced": {order: v1alpha1.Request{}, change: fence("shop-9"), want: ""},
 	} {
 		g := threeInStep().Group
@@ -44,7 +76,9 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 
 func fence(replica string) func(*v1alpha1.SQLServerAvailabilityGroup) {
 	return func(g *v1alpha1.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"` + replica + `","by":"ann","reason":"disk"}]`}
+		g.Annotations = map[string]string{
+			v1alpha1.AnnotationFenced: `[{"replica":"` + replica + `","by":"ann","reason":"disk"}]`,
+		}
 	}
 }
 
@@ -55,7 +89,12 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	f.Report.Snapshot.Replicas[2].Fenced = true
 	f.Report.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachRefused}
 	s := statusOf(f).ReplicaStatuses[2]
-	if s.State != "fenced" || !s.Fenced || s.Fence == nil || s.Fence.By != "ann" || s.Fence.Reason != "disk" || s.Message != "fenced by ann: disk" {
+	if s.State != "fenced" ||
+		!s.Fenced ||
+		s.Fence == nil ||
+		s.Fence.By != "ann" ||
+		s.Fence.Reason != "disk" ||
+		s.Message != "fenced by ann: disk" {
 		t.Errorf("%+v", s)
 	}
 	f.Group.Annotations = nil
@@ -68,7 +107,9 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
-	f.Group.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String()}
+	f.Group.Annotations = map[string]string{
+		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String(),
+	}
 	if scope.GroupRestart(f.Group) == nil {
 		t.Fatal("a new order is not seen")
 	}
@@ -80,7 +121,10 @@ func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	if scope.GroupRestart(f.Group) != nil {
 		t.Error("an answered order is carried out again")
 	}
-	f.Group.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{ID: "r2", Kind: v1alpha1.RequestFailover}.String()
+	f.Group.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{
+		ID:   "r2",
+		Kind: v1alpha1.RequestFailover,
+	}.String()
 	if scope.GroupRestart(f.Group) != nil {
 		t.Error("another kind of order is taken for a restart")
 	}

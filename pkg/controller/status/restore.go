@@ -13,17 +13,22 @@ type restore struct {
 }
 
 func (r restore) verdict() Verdict {
-	s := cmp.Or(r.status, &v1alpha1.ServerRestoreStatus{Reason: v1alpha1.ReasonRestoringServer, Message: "waiting for the servers to start"})
+	s := cmp.Or(r.status, &v1alpha1.ServerRestoreStatus{
+		Reason:  v1alpha1.ReasonRestoringServer,
+		Message: "waiting for the servers to start",
+	})
 	switch {
 	case !v1alpha1.Restoring(r.from, r.status):
 		return yes(s.Reason, s.Message)
-	case s.Reason == v1alpha1.ReasonStandby && s.Lacking() > 0: // status.restore keeps its reason: a planned cutover backs that database up
+	// status.restore keeps its reason: a planned cutover backs that database up
+	case s.Reason == v1alpha1.ReasonStandby && s.Lacking() > 0:
 		return no(v1alpha1.ReasonStandbyBehind, s.Message)
 	}
 	return no(s.Reason, s.Message)
 }
 
-// over adds the condition Restored to the verdicts. Until the data is back, the server is neither available nor healthy.
+// over adds the condition Restored to the verdicts. Until the data is back, the server is neither
+// available nor healthy.
 func (r restore) over(verdicts map[string]Verdict) map[string]Verdict {
 	if r.from == nil && r.status == nil {
 		return verdicts
@@ -48,7 +53,8 @@ func (r restore) phase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, str
 	v := r.verdict()
 	starting := phase == v1alpha1.PhaseStarting
 	switch {
-	case !v1alpha1.Restoring(r.from, r.status), !starting && phase != v1alpha1.PhaseRunning && phase != v1alpha1.PhaseBootstrapping:
+	case !v1alpha1.Restoring(r.from, r.status),
+		!starting && phase != v1alpha1.PhaseRunning && phase != v1alpha1.PhaseBootstrapping:
 		return phase, reason
 	case standsBy(v.reason):
 		return v1alpha1.PhaseStandby, v.message

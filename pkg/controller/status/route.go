@@ -24,8 +24,8 @@ type CutOff struct {
 	Recent bool
 }
 
-// CheckSelector returns nil if the Service of that name selects the pod, and otherwise why it does not. The caller passes
-// the result of reading the Service: service and err.
+// CheckSelector returns nil if the Service of that name selects the pod, and otherwise why it does not. The caller
+// passes the result of reading the Service: service and err.
 func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.Pod) *Verdict {
 	switch {
 	case apierrors.IsNotFound(err):
@@ -35,7 +35,9 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 	}
 	for _, key := range slices.Sorted(maps.Keys(service.Spec.Selector)) {
 		if value, has := pod.Labels[key]; !has || value != service.Spec.Selector[key] {
-			return NotRouted(name, pod.Name, fmt.Sprintf("the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key]))
+			return NotRouted(name, pod.Name, fmt.Sprintf(
+				"the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key],
+			))
 		}
 	}
 	return nil
@@ -43,13 +45,15 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 
 // NotRouted returns the verdict for a Service that does not route to the pod.
 func NotRouted(service, pod, why string) *Verdict {
-	v := no(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
+	v := no(v1alpha1.ReasonServiceLeadsElsewhere,
+		fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
 	return &v
 }
 
 // RouteUnknown returns the verdict for a Service whose route cannot be read.
 func RouteUnknown(service string, err error) *Verdict {
-	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
+	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere,
+		fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
 	return &v
 }
 
@@ -58,15 +62,20 @@ func RouteUnknown(service string, err error) *Verdict {
 func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason := c.reason
 	phase := v1alpha1.PhaseDegraded
-	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent && was.Status == metav1.ConditionFalse {
+	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent &&
+		was.Status == metav1.ConditionFalse {
 		reason = was.Reason
 		phase = before.Phase
 	}
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
 		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
-			Type: kind, Status: c.status, Reason: reason, Message: withinCondition(c.message),
-			ObservedGeneration: f.Group.Generation, LastTransitionTime: metav1.NewTime(f.Now),
+			Type:               kind,
+			Status:             c.status,
+			Reason:             reason,
+			Message:            withinCondition(c.message),
+			ObservedGeneration: f.Group.Generation,
+			LastTransitionTime: metav1.NewTime(f.Now),
 		})
 	}
 	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhaseDegraded {

@@ -17,7 +17,8 @@ import (
 // scalingChange returns the verdict for RollingChange while replicas are removed or added, and whether that is so.
 func scalingChange(f GroupFacts) (Verdict, bool) {
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
-	scaled := was.Status == metav1.ConditionTrue && (was.Reason == v1alpha1.ReasonScalingInProgress || was.Reason == v1alpha1.ReasonScalingWaits)
+	scaled := was.Status == metav1.ConditionTrue &&
+		(was.Reason == v1alpha1.ReasonScalingInProgress || was.Reason == v1alpha1.ReasonScalingWaits)
 	if f.Report == nil || !f.Initialized() {
 		return yes(was.Reason, was.Message), scaled
 	}
@@ -66,7 +67,8 @@ func addition(f GroupFacts) (Verdict, bool) {
 		r := &f.Report.Snapshot.Replicas[i]
 		member := r.Mode == ag.ModeSynchronous && f.Report.Authority.Rule.Has(r.Name)
 		if ok, why := replicaInStep(f, r); !ok && (!member || i == len(f.Report.Snapshot.Replicas)-1) {
-			return yes(v1alpha1.ReasonScalingInProgress, fmt.Sprintf(advice.Adding+"%s: %s", r.Name, asClause(why))), true
+			return yes(v1alpha1.ReasonScalingInProgress,
+				fmt.Sprintf(advice.Adding+"%s: %s", r.Name, asClause(why))), true
 		}
 	}
 	return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), true
@@ -80,16 +82,20 @@ func asClause(why string) string {
 	return "it " + why
 }
 
-// retainedInTheWay returns the verdict for RecoveryBlocked if a replica cannot join because of a copy on its retained volume.
+// retainedInTheWay returns the verdict for RecoveryBlocked if a replica cannot join because of a copy on
+// its retained volume.
 func retainedInTheWay(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if primary == nil {
 		return Verdict{}, false
 	}
 	for _, d := range primary.Local.Databases {
-		if replica, reason, _ := agops.KeptFrom(f.Report.Memory, d.Name); reason == ag.ReasonCopyInTheWay && f.Report.Memory.Returning(replica) {
-			return yes(v1alpha1.ReasonCopyInTheWay, fmt.Sprintf("the volume of %s is from before its removal, and its copy of database %s cannot follow the primary. "+
-				"If you need nothing on that volume: %s", replica, d.Name, advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica))), true
+		if replica, reason, _ := agops.KeptFrom(f.Report.Memory, d.Name); reason == ag.ReasonCopyInTheWay &&
+			f.Report.Memory.Returning(replica) {
+			return yes(v1alpha1.ReasonCopyInTheWay, fmt.Sprintf("the volume of %s is from before its removal, "+
+				"and its copy of database %s cannot follow the primary. "+
+				"If you need nothing on that volume: %s",
+				replica, d.Name, advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica))), true
 		}
 	}
 	return Verdict{}, false
@@ -97,5 +103,7 @@ func retainedInTheWay(f GroupFacts) (Verdict, bool) {
 
 // present returns the names that are replicas of the group. The Lease also remembers removed ones.
 func present(f GroupFacts, names []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(f.Scope.Server.Replicas, name) })
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !slices.Contains(f.Scope.Server.Replicas, name)
+	})
 }

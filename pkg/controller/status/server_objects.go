@@ -16,12 +16,12 @@ import (
 // namedDifferences is the number of differences that a condition names.
 const namedDifferences = 5
 
-// lastingProblem is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent refuses
-// changes of jobs for up to three minutes after each start of a server.
+// lastingProblem is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent
+// refuses changes of jobs for up to three minutes after each start of a server.
 const lastingProblem = 3 * time.Minute
 
-// serverObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and jobs, and
-// whether it is known. It is never True unless the primary's instance manager has reported.
+// serverObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and
+// jobs, and whether it is known. It is never True unless the primary's instance manager has reported.
 func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	var failed, differ, outdated, lost, idle, jobs []string
 	logins := 0
@@ -42,7 +42,8 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		case o == nil:
 			continue
 		case strings.HasPrefix(o.Problem, advice.OwnLoginFailed):
-			return no(v1alpha1.ReasonManagerLoginFailed, r.Name+": "+strings.TrimPrefix(o.Problem, advice.OwnLoginFailed)), true
+			return no(v1alpha1.ReasonManagerLoginFailed,
+				r.Name+": "+strings.TrimPrefix(o.Problem, advice.OwnLoginFailed)), true
 		case r.Name == f.Holder() && !o.Complete && o.Problem != "":
 			return no(v1alpha1.ReasonSourceIncomplete, r.Name+": "+o.Problem), true
 		case o.Problem != "" && o.ProblemFor >= lastingProblem:
@@ -67,13 +68,19 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		}
 	}
 	switch {
-	case len(failed) > 0 && source && len(outdated) == 0: // copying is expected to fail while the primary is down or a manager is too old
+	// copying is expected to fail while the primary is down or a manager is too old
+	case len(failed) > 0 && source && len(outdated) == 0:
 		return no(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
 	case len(lost) > 0:
-		return no(v1alpha1.ReasonLoginChangeLost, "changed too late before the failover, so that the new primary lacks the change: "+strings.Join(lost, ", ")), true
+		return no(v1alpha1.ReasonLoginChangeLost,
+			"changed too late before the failover, so that the new primary lacks the change: "+
+				strings.Join(lost, ", ")), true
 	case len(idle) > 0:
-		return no(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. They are enabled on the primary only, and the group prefers another replica for backups. Run on the primary: %s",
-			strings.Join(idle[:min(len(idle), namedDifferences)], ", "), tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
+		return no(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. "+
+			"They are enabled on the primary only, and the group prefers another replica for backups. "+
+			"Run on the primary: %s",
+			strings.Join(idle[:min(len(idle), namedDifferences)], ", "),
+			tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
 	case count > 0:
 		more := ""
 		if len(differ) > namedDifferences {
@@ -82,11 +89,14 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		if jobCount > 0 {
 			more += ". Also, " + otherDifferences(jobs, jobCount)
 		}
-		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s", count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
+		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s",
+			count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
 	case jobCount > 0:
 		return no(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
 	case len(outdated) > 0:
-		return unsure(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "))), true
+		return unsure(v1alpha1.ReasonManagerOutdated, fmt.Sprintf(
+			"logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "),
+		)), true
 	case !source:
 		return Verdict{}, false
 	}
@@ -96,17 +106,19 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 // comparedWithin is the time that replicas need to compare their logins and jobs with those of a new primary.
 const comparedWithin = 15 * time.Second
 
-// differenceStands reports whether ServerObjectsInSync must keep showing a difference, because not every replica has compared
-// itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
+// differenceStands reports whether ServerObjectsInSync must keep showing a difference, because not every replica has
+// compared itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
 func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
 	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
-	if v.reason != v1alpha1.ReasonAsExpected || (was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer) {
+	if v.reason != v1alpha1.ReasonAsExpected ||
+		(was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer) {
 		return false
 	}
-	return availableChanged(verdicts, before, f.Now, comparedWithin) || slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
-	})
+	return availableChanged(verdicts, before, f.Now, comparedWithin) ||
+		slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
+			return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
+		})
 }
 
 // copyHint returns advice for a login that exists only on a secondary, or "". Logins are copied only from the primary.
@@ -115,8 +127,12 @@ func copyHint(f GroupFacts) string {
 		return ""
 	}
 	for _, r := range f.Report.Snapshot.Replicas {
-		if o := r.Manager.Objects; o != nil && slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool { return d.What == objectsync.OnlyHere }) {
-			return fmt.Sprintf(". A login that is only on %s fails on the primary (Msg 18456). To copy such logins to every replica, make %s the primary: %s",
+		if o := r.Manager.Objects; o != nil &&
+			slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool {
+				return d.What == objectsync.OnlyHere
+			}) {
+			return fmt.Sprintf(". A login that is only on %s fails on the primary (Msg 18456). "+
+				"To copy such logins to every replica, make %s the primary: %s",
 				r.Name, r.Name, advice.For(f.Group.Namespace, f.Group.Name).FailoverTo(r.Name))
 		}
 	}

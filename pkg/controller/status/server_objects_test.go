@@ -15,7 +15,12 @@ import (
 func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	t.Parallel()
 	equal := &ag.ServerObjects{Logins: 214, Complete: true}
-	differs := &ag.ServerObjects{Logins: 213, Complete: true, Count: 1, Differences: []ag.LoginDifference{{Login: `DOM\svc`, What: "cannot create: not in the domain"}}}
+	differs := &ag.ServerObjects{
+		Logins:      213,
+		Complete:    true,
+		Count:       1,
+		Differences: []ag.LoginDifference{{Login: `DOM\svc`, What: "cannot create: not in the domain"}},
+	}
 	for name, x := range map[string]struct {
 		second *ag.ServerObjects
 		level  ag.Level
@@ -23,15 +28,85 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 		reason string
 		says   string
 	}{
-		"equal":                           {second: equal, level: ag.LevelLogins, status: metav1.ConditionTrue, reason: v1alpha1.ReasonAsExpected, says: "214 logins are the same on 2 replicas"},
-		"one differs":                     {second: differs, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginsDiffer, says: `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`},
-		"a change was too late":           {second: &ag.ServerObjects{Complete: true, Lost: []string{"web"}}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginChangeLost, says: "web on ag1-1"},
-		"a job":                           {second: &ag.ServerObjects{Complete: true, Jobs: []string{"nightly is missing"}, JobCount: 1}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonJobsDiffer, says: "ag1-1: nightly is missing"},
-		"a login, and a job behind it":    {second: &ag.ServerObjects{Complete: true, Count: 1, Differences: differs.Differences, Jobs: []string{"nightly is missing"}, JobCount: 1}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginsDiffer, says: "not in the domain. Also, jobs or other objects differ: ag1-1: nightly is missing"},
-		"no own login":                    {second: &ag.ServerObjects{Problem: "ManagerLoginFailed: enable sa"}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonManagerLoginFailed, says: "ag1-1: enable sa"},
-		"it has failed for minutes":       {second: &ag.ServerObjects{Logins: 214, Complete: true, Problem: "read the jobs: permission denied", ProblemFor: 3 * time.Minute}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonCopyingFailed, says: "ag1-1: read the jobs: permission denied"},
-		"it fails after a restart":        {second: &ag.ServerObjects{Logins: 214, Complete: true, Problem: "SQLServerAgent is starting", ProblemFor: 2 * time.Minute}, level: ag.LevelLogins, status: metav1.ConditionTrue, reason: v1alpha1.ReasonAsExpected, says: "214 logins"},
-		"a manager of an earlier release": {second: nil, level: ag.LevelTasks, status: metav1.ConditionUnknown, reason: v1alpha1.ReasonManagerOutdated, says: "ag1-1"},
+		"equal": {
+			second: equal,
+			level:  ag.LevelLogins,
+			status: metav1.ConditionTrue,
+			reason: v1alpha1.ReasonAsExpected,
+			says:   "214 logins are the same on 2 replicas",
+		},
+		"one differs": {
+			second: differs,
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonLoginsDiffer,
+			says:   `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`,
+		},
+		"a change was too late": {
+			second: &ag.ServerObjects{Complete: true, Lost: []string{"web"}},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonLoginChangeLost,
+			says:   "web on ag1-1",
+		},
+		"a job": {
+			second: &ag.ServerObjects{Complete: true, Jobs: []string{"nightly is missing"}, JobCount: 1},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonJobsDiffer,
+			says:   "ag1-1: nightly is missing",
+		},
+		"a login, and a job behind it": {
+			second: &ag.ServerObjects{
+				Complete:    true,
+				Count:       1,
+				Differences: differs.Differences,
+				Jobs:        []string{"nightly is missing"},
+				JobCount:    1,
+			},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonLoginsDiffer,
+			says:   "not in the domain. Also, jobs or other objects differ: ag1-1: nightly is missing",
+		},
+		"no own login": {
+			second: &ag.ServerObjects{Problem: "ManagerLoginFailed: enable sa"},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonManagerLoginFailed,
+			says:   "ag1-1: enable sa",
+		},
+		"it has failed for minutes": {
+			second: &ag.ServerObjects{
+				Logins:     214,
+				Complete:   true,
+				Problem:    "read the jobs: permission denied",
+				ProblemFor: 3 * time.Minute,
+			},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionFalse,
+			reason: v1alpha1.ReasonCopyingFailed,
+			says:   "ag1-1: read the jobs: permission denied",
+		},
+		"it fails after a restart": {
+			second: &ag.ServerObjects{
+				Logins:     214,
+				Complete:   true,
+				Problem:    "SQLServerAgent is starting",
+				ProblemFor: 2 * time.Minute,
+			},
+			level:  ag.LevelLogins,
+			status: metav1.ConditionTrue,
+			reason: v1alpha1.ReasonAsExpected,
+			says:   "214 logins",
+		},
+		"a manager of an earlier release": {
+			second: nil,
+			level:  ag.LevelTasks,
+			status: metav1.ConditionUnknown,
+			reason: v1alpha1.ReasonManagerOutdated,
+			says:   "ag1-1",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -51,12 +126,24 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	f := GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
 	f.Group.Name = "sales"
 	f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
-	f.Report.Snapshot.Replicas = []ag.Replica{{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}}}}}
+	f.Report.Snapshot.Replicas = []ag.Replica{{
+		Name: "ag1-0",
+		Manager: ag.Manager{
+			Reach:   ag.ReachOK,
+			Level:   ag.LevelLogins,
+			Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}},
+		},
+	}}
 	v, _ := serverObjectsInSync(f)
-	if v.reason != v1alpha1.ReasonBackupJobsIdle || !strings.Contains(v.message, "nightly") || !strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
+	if v.reason != v1alpha1.ReasonBackupJobsIdle ||
+		!strings.Contains(v.message, "nightly") ||
+		!strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
 		t.Errorf("backup jobs that make none: %+v", v)
 	}
-	if _, known := serverObjectsInSync(GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}); known {
+	if _, known := serverObjectsInSync(GroupFacts{
+		Group:  &v1alpha1.SQLServerAvailabilityGroup{},
+		Report: &agops.Report{},
+	}); known {
 		t.Error("something is known although no manager answers")
 	}
 }

@@ -12,11 +12,13 @@ import (
 
 // standsBy reports whether a reason of the condition Restored is that of a standby that has its first backups.
 func standsBy(reason string) bool {
-	return slices.Contains([]string{v1alpha1.ReasonStandby, v1alpha1.ReasonStandbyBehind, v1alpha1.ReasonSourceSilent}, reason)
+	return slices.Contains([]string{
+		v1alpha1.ReasonStandby, v1alpha1.ReasonStandbyBehind, v1alpha1.ReasonSourceSilent,
+	}, reason)
 }
 
-// closedVerdict explains why no Service routes to a server that is closed for a cutover. It returns nil for any other server or
-// cause.
+// closedVerdict explains why no Service routes to a server that is closed for a cutover. It returns nil
+// for any other server or cause.
 func closedVerdict(o metav1.Object, cut Verdict) *Verdict {
 	c := v1alpha1.Closed(o.GetAnnotations())
 	if c == nil || cut.status != metav1.ConditionFalse {

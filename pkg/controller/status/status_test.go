@@ -38,108 +38,249 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		phase  v1alpha1.Phase
 		reason string
 	}{
-		"all is well": {change: func(*GroupFacts) {}, phase: v1alpha1.PhaseHealthy, reason: "shop-0 is the primary, all 3 replicas are synchronized"},
-		"all are in step and nobody could take over": {change: func(f *GroupFacts) {
-			for i := range f.Group.Spec.Replicas {
-				f.Group.Spec.Replicas[i].AvailabilityMode = v1alpha1.SynchronousCommit
-			}
-			f.Report.Decision.Readiness = nil
-		}, phase: v1alpha1.PhaseDegraded, reason: "all replicas are synchronized, but there is no other replica that can be promoted"},
-		"a secondary is behind": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
-		}, phase: v1alpha1.PhaseDegraded, reason: "shop-2 database orders is NOT SYNCHRONIZING"},
-		"a declared database is not there yet": {change: func(f *GroupFacts) {
-			f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
-		}, phase: v1alpha1.PhaseDegraded, reason: "invoices on shop-0"},
-		"a secondary's pod is gone": {change: func(f *GroupFacts) {
-			delete(f.Scope.Pods, "shop-1")
-			f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
-		}, phase: v1alpha1.PhaseDegraded, reason: "shop-1 has no pod"},
-		"one look at the primary failed": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-		}, phase: v1alpha1.PhaseDegraded, reason: "did not respond"},
-		"the primary is suspected": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
-		}, phase: v1alpha1.PhaseFailingOver, reason: "does not respond"},
-		"only the operator cannot reach the primary": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
-			f.Report.Decision.Watch.Reads.Counted = 1 // its Lease has just been renewed
-		}, phase: v1alpha1.PhaseDegraded, reason: "did not respond"},
-		"the primary has ended and nobody may be promoted": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
-			f.Report.Memory.HeadlessSince = statustest.Now
-			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
-		}, phase: v1alpha1.PhaseBlocked, reason: "1 of 2 answers (R13)"},
-		"nobody may be promoted": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
-		}, phase: v1alpha1.PhaseBlocked, reason: "1 of 2 answers (R13)"},
-		"the primary is up and its commits wait for ever": {change: func(f *GroupFacts) {
-			f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitPending, Replica: "shop-0", Message: "nothing is acknowledged until enough of shop-1 follow it again"}}
-		}, phase: v1alpha1.PhaseBlocked, reason: "nothing is acknowledged until"},
-		"the server refuses its promotion": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleSecondary
-			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhasePromoting, Target: "shop-0"}
-			f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonPromotionRefused, Message: "database orders is RECOVERY_PENDING"}}
-		}, phase: v1alpha1.PhaseBlocked, reason: "orders is RECOVERY_PENDING"},
-		"a planned move": {change: func(f *GroupFacts) {
-			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
-		}, phase: v1alpha1.PhaseSwitchingOver, reason: "switchover to shop-1: demoting"},
-		"an automatic move": {change: func(f *GroupFacts) {
-			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
-		}, phase: v1alpha1.PhaseFailingOver, reason: "failover to shop-1: fencing"},
-		"a database of the primary is lost": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[0].Local.Databases[0].State = ag.DatabaseSuspect
-		}, phase: v1alpha1.PhaseFailingOver, reason: "orders on primary shop-0 is SUSPECT"},
-		"paused": {change: func(f *GroupFacts) { f.Scope.Paused = true }, phase: v1alpha1.PhasePaused, reason: "stops all changes"},
-		"no input": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report = nil
-			f.Scope.Pods = nil
-			f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
-		}, phase: v1alpha1.PhasePending, reason: "Secret x is not there"},
-		"the server does not start": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report = nil
-			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
-		}, phase: v1alpha1.PhaseFailed, reason: "shop-0: it ends"},
-		"servers are starting": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report = nil
-			delete(f.Scope.Pods, "shop-2")
-		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins"},
-		"one server has not come for long": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report.Memory.Initialized = false
-			f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
-			f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
-			delete(f.Scope.Pods, "shop-2")
-		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
-		"the group is being made": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report.Memory.Initialized = false
-		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group"},
-		"a step of making it waits for a server": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report.Memory.Initialized = false
-			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group on shop-0", LastError: "it is starting"}}
-		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group: create group on shop-0: it is starting"},
-		"the group cannot be made without a person": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report.Memory.Initialized = false
-			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-0", Message: "group shop exists on shop-0 with another cluster type"}}
-		}, phase: v1alpha1.PhasePending, reason: "exists on shop-0 with another cluster type"},
-		"a member cannot be made without a person": {change: func(f *GroupFacts) {
-			f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
-			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-2", Message: "shop-2 holds a replica of another group"}}
-		}, phase: v1alpha1.PhaseDegraded, reason: "shop-2 holds a replica of another group"},
-		"the bootstrap has failed": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete = false
-			f.Report.Memory.Initialized = false
-			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group", Attempts: bootstrapLimit, LastError: "Msg 35237"}}
-		}, phase: v1alpha1.PhaseFailed, reason: "Msg 35237"},
+		"all is well": {
+			change: func(*GroupFacts) {},
+			phase:  v1alpha1.PhaseHealthy,
+			reason: "shop-0 is the primary, all 3 replicas are synchronized",
+		},
+		"all are in step and nobody could take over": {
+			change: func(f *GroupFacts) {
+				for i := range f.Group.Spec.Replicas {
+					f.Group.Spec.Replicas[i].AvailabilityMode = v1alpha1.SynchronousCommit
+				}
+				f.Report.Decision.Readiness = nil
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "all replicas are synchronized, but there is no other replica that can be promoted",
+		},
+		"a secondary is behind": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "shop-2 database orders is NOT SYNCHRONIZING",
+		},
+		"a declared database is not there yet": {
+			change: func(f *GroupFacts) {
+				f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "invoices on shop-0",
+		},
+		"a secondary's pod is gone": {
+			change: func(f *GroupFacts) {
+				delete(f.Scope.Pods, "shop-1")
+				f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "shop-1 has no pod",
+		},
+		"one look at the primary failed": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "did not respond",
+		},
+		"the primary is suspected": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+				f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+			},
+			phase:  v1alpha1.PhaseFailingOver,
+			reason: "does not respond",
+		},
+		"only the operator cannot reach the primary": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+				f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+				f.Report.Decision.Watch.Reads.Counted = 1 // its Lease has just been renewed
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "did not respond",
+		},
+		"the primary has ended and nobody may be promoted": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
+				f.Report.Memory.HeadlessSince = statustest.Now
+				f.Report.Decision.Blocks = []ag.Block{{
+					Reason:  v1alpha1.ReasonNotEnoughAnswers,
+					Rule:    "R13",
+					Message: "1 of 2 answers",
+				}}
+			},
+			phase:  v1alpha1.PhaseBlocked,
+			reason: "1 of 2 answers (R13)",
+		},
+		"nobody may be promoted": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+				f.Report.Decision.Blocks = []ag.Block{{
+					Reason:  v1alpha1.ReasonNotEnoughAnswers,
+					Rule:    "R13",
+					Message: "1 of 2 answers",
+				}}
+			},
+			phase:  v1alpha1.PhaseBlocked,
+			reason: "1 of 2 answers (R13)",
+		},
+		"the primary is up and its commits wait for ever": {
+			change: func(f *GroupFacts) {
+				f.Report.Decision.Blocks = []ag.Block{{
+					Reason:  ag.ReasonCommitPending,
+					Replica: "shop-0",
+					Message: "nothing is acknowledged until enough of shop-1 follow it again",
+				}}
+			},
+			phase:  v1alpha1.PhaseBlocked,
+			reason: "nothing is acknowledged until",
+		},
+		"the server refuses its promotion": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleSecondary
+				f.Report.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationFailover,
+					Phase:  ag.PhasePromoting,
+					Target: "shop-0",
+				}
+				f.Report.Decision.Blocks = []ag.Block{{
+					Reason:  ag.ReasonPromotionRefused,
+					Message: "database orders is RECOVERY_PENDING",
+				}}
+			},
+			phase:  v1alpha1.PhaseBlocked,
+			reason: "orders is RECOVERY_PENDING",
+		},
+		"a planned move": {
+			change: func(f *GroupFacts) {
+				f.Report.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationSwitchover,
+					Phase:  ag.PhaseDemoting,
+					Target: "shop-1",
+				}
+			},
+			phase:  v1alpha1.PhaseSwitchingOver,
+			reason: "switchover to shop-1: demoting",
+		},
+		"an automatic move": {
+			change: func(f *GroupFacts) {
+				f.Report.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationFailover,
+					Phase:  ag.PhaseFencing,
+					Target: "shop-1",
+				}
+			},
+			phase:  v1alpha1.PhaseFailingOver,
+			reason: "failover to shop-1: fencing",
+		},
+		"a database of the primary is lost": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[0].Local.Databases[0].State = ag.DatabaseSuspect
+			},
+			phase:  v1alpha1.PhaseFailingOver,
+			reason: "orders on primary shop-0 is SUSPECT",
+		},
+		"paused": {
+			change: func(f *GroupFacts) { f.Scope.Paused = true },
+			phase:  v1alpha1.PhasePaused,
+			reason: "stops all changes",
+		},
+		"no input": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report = nil
+				f.Scope.Pods = nil
+				f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
+			},
+			phase:  v1alpha1.PhasePending,
+			reason: "Secret x is not there",
+		},
+		"the server does not start": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report = nil
+				f.Scope.AddProblem(scope.Problem{
+					Reason:  v1alpha1.ReasonServerDoesNotStart,
+					Replica: "shop-0",
+					Message: "it ends",
+				})
+			},
+			phase:  v1alpha1.PhaseFailed,
+			reason: "shop-0: it ends",
+		},
+		"servers are starting": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report = nil
+				delete(f.Scope.Pods, "shop-2")
+			},
+			phase:  v1alpha1.PhaseStarting,
+			reason: "2 of 3 servers accept logins",
+		},
+		"one server has not come for long": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report.Memory.Initialized = false
+				f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
+				f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
+				delete(f.Scope.Pods, "shop-2")
+			},
+			phase:  v1alpha1.PhaseStarting,
+			reason: "2 of 3 servers accept logins; waiting because shop-2 does not answer yet",
+		},
+		"the group is being made": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report.Memory.Initialized = false
+			},
+			phase:  v1alpha1.PhaseBootstrapping,
+			reason: "creating the availability group",
+		},
+		"a step of making it waits for a server": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report.Memory.Initialized = false
+				f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group on shop-0", LastError: "it is starting"}}
+			},
+			phase:  v1alpha1.PhaseBootstrapping,
+			reason: "creating the availability group: create group on shop-0: it is starting",
+		},
+		"the group cannot be made without a person": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report.Memory.Initialized = false
+				f.Report.Setup.Blocks = []ag.Block{{
+					Replica: "shop-0",
+					Message: "group shop exists on shop-0 with another cluster type",
+				}}
+			},
+			phase:  v1alpha1.PhasePending,
+			reason: "exists on shop-0 with another cluster type",
+		},
+		"a member cannot be made without a person": {
+			change: func(f *GroupFacts) {
+				f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
+				f.Report.Setup.Blocks = []ag.Block{{
+					Replica: "shop-2",
+					Message: "shop-2 holds a replica of another group",
+				}}
+			},
+			phase:  v1alpha1.PhaseDegraded,
+			reason: "shop-2 holds a replica of another group",
+		},
+		"the bootstrap has failed": {
+			change: func(f *GroupFacts) {
+				f.Group.Status.InitializationComplete = false
+				f.Report.Memory.Initialized = false
+				f.Report.Memory.Setup = []ag.SetupStep{{
+					Step:      "create group",
+					Attempts:  bootstrapLimit,
+					LastError: "Msg 35237",
+				}}
+			},
+			phase:  v1alpha1.PhaseFailed,
+			reason: "Msg 35237",
+		},
 	} {
 		f := threeInStep()
 		c.change(&f)
@@ -158,7 +299,9 @@ func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
 	f.Report.Setup.Blocks = []ag.Block{{Reason: "NoPrimary", Replica: "shop-1", Message: "shop-0 does not answer"}}
 	s := statusOf(f)
 	for _, name := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
-		if c := FindCondition(s.Conditions, name); c.Status != metav1.ConditionFalse || c.Reason != "NoPrimary" || !strings.Contains(c.Message, "shop-0 does not answer") {
+		if c := FindCondition(s.Conditions, name); c.Status != metav1.ConditionFalse ||
+			c.Reason != "NoPrimary" ||
+			!strings.Contains(c.Message, "shop-0 does not answer") {
 			t.Errorf("%s: %+v", name, c)
 		}
 	}
@@ -192,7 +335,8 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 	f := threeInStep()
 	sick := func(f *GroupFacts) {
 		f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-		f.Report.Snapshot.Replicas[2].Local.Role, f.Report.Snapshot.Replicas[2].Local.CommitPendingFor = ag.RolePrimary, 2*time.Minute
+		f.Report.Snapshot.Replicas[2].Local.Role, f.Report.Snapshot.Replicas[2].Local.CommitPendingFor = ag.RolePrimary,
+			2*time.Minute
 		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: "alive"}}
 		f.Report.Decision.Readiness = nil
 		f.Report.Memory.Recoveries = []ag.Recovery{{Replica: "shop-1", Rung: ag.RungBlocked}}
@@ -256,7 +400,8 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 	for _, look := range []string{"first", "second"} {
 		f.Group.Status = statusOf(f)
 		for i, r := range f.Group.Status.ReplicaStatuses {
-			if !strings.Contains(r.Message, "the servers could not be checked: availability: read Lease shop-primary: timeout") {
+			if !strings.Contains(r.Message,
+				"the servers could not be checked: availability: read Lease shop-primary: timeout") {
 				t.Errorf("%s pass: %s does not say why it is not known: %q", look, r.Name, r.Message)
 			}
 			if r.Ready {
@@ -280,13 +425,21 @@ func TestEachTransitionIsToldOnce(t *testing.T) {
 	f := threeInStep()
 	healthy := statusOf(f)
 	f.Group.Status = healthy
-	f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonImagePullFailed, Replica: "shop-2", Message: "cannot be pulled"})
+	f.Scope.AddProblem(scope.Problem{
+		Reason:  v1alpha1.ReasonImagePullFailed,
+		Replica: "shop-2",
+		Message: "cannot be pulled",
+	})
 	sick := statusOf(f)
 	turned := events.Transitions(healthy.Conditions, sick.Conditions, healthy.Phase, sick.Phase, sick.Reason)
-	if len(turned) != 1 || turned[0].Kind != corev1.EventTypeWarning || turned[0].Reason != v1alpha1.ReasonImagePullFailed {
+	if len(turned) != 1 ||
+		turned[0].Kind != corev1.EventTypeWarning ||
+		turned[0].Reason != v1alpha1.ReasonImagePullFailed {
 		t.Errorf("%+v", turned)
 	}
-	if again := events.Transitions(sick.Conditions, sick.Conditions, sick.Phase, sick.Phase, sick.Reason); len(again) != 0 {
+	if again := events.Transitions(
+		sick.Conditions, sick.Conditions, sick.Phase, sick.Phase, sick.Reason,
+	); len(again) != 0 {
 		t.Errorf("told again: %+v", again)
 	}
 	back := events.Transitions(sick.Conditions, healthy.Conditions, sick.Phase, healthy.Phase, healthy.Reason)

@@ -29,7 +29,11 @@ type storage struct {
 
 type volumeFinder func(replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus
 
-func volumeIn(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
+func volumeIn(
+	data *v1alpha1.VolumeStatus,
+	others []v1alpha1.NamedVolumeStatus,
+	kind v1alpha1.VolumeKind,
+) *v1alpha1.VolumeStatus {
 	if kind == v1alpha1.VolumeData {
 		return data
 	}
@@ -39,8 +43,8 @@ func volumeIn(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus, 
 	return nil
 }
 
-// fillStorage adds the use of the volumes to s, which has their sizes already. Without the findings of the phases it keeps
-// the previous values.
+// fillStorage adds the use of the volumes to s, which has their sizes already. Without the findings of the phases it
+// keeps the previous values.
 func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if f.Unchecked {
 		for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
@@ -71,7 +75,14 @@ func (f InstanceFacts) fillStorage(before, s *v1alpha1.SQLServerInstanceStatus) 
 		}
 	}
 	measured := ag.Snapshot{Replicas: []ag.Replica{{Name: f.Instance.ReplicaName(), Manager: f.Manager}}}
-	storage{scope: f.Scope, measured: measured, now: f.Now, before: of(before), after: of(s), nearLimit: nearLimit(f.Manager.Product, before.Conditions)}.
+	storage{
+		scope:     f.Scope,
+		measured:  measured,
+		now:       f.Now,
+		before:    of(before),
+		after:     of(s),
+		nearLimit: nearLimit(f.Manager.Product, before.Conditions),
+	}.
 		fill(&s.Conditions, f.Instance.Generation)
 }
 
@@ -85,15 +96,18 @@ func nearLimit(p *ag.Product, before []metav1.Condition) string {
 	}
 	const named = 5
 	e := ag.EditionOf(p.Edition, p.Version)
-	return fmt.Sprintf("the data files of %s have at least %d%% of the %s that %s allows for a database: at that limit, writes fail as soon as a file must grow",
+	return fmt.Sprintf("the data files of %s have at least %d%% of the %s that %s allows for a database: "+
+		"at that limit, writes fail as soon as a file must grow",
 		humanize.Some(p.NearLimit, named), ag.NearLimitPercent, humanize.Size(e.DataFiles), e.Name)
 }
 
 func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 	was := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
 	server := disks.Server{
-		Namespace: st.scope.Server.Namespace, Name: st.scope.Server.Name, Paused: st.scope.Paused,
-		Pressed: was.Status == metav1.ConditionTrue && was.Reason != v1alpha1.ReasonDatabaseNearLimit,
+		Namespace: st.scope.Server.Namespace,
+		Name:      st.scope.Server.Name,
+		Paused:    st.scope.Paused,
+		Pressed:   was.Status == metav1.ConditionTrue && was.Reason != v1alpha1.ReasonDatabaseNearLimit,
 	}
 	measured := map[string]int{}
 	for _, v := range st.scope.Disks(st.measured) {
@@ -102,7 +116,11 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 			continue
 		}
 		disks.ShowUse(shown, st.before(v.Replica, v.Spec.Kind), v.Use, st.now)
-		server.Volumes = append(server.Volumes, disks.Seen{Volume: v, Status: *shown, LogWaitsFor: logWaitsFor(st.measured, v.Replica)})
+		server.Volumes = append(server.Volumes, disks.Seen{
+			Volume:      v,
+			Status:      *shown,
+			LogWaitsFor: logWaitsFor(st.measured, v.Replica),
+		})
 		if v.Use != nil {
 			measured[v.Replica]++
 		}
@@ -119,21 +137,27 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 		message = st.nearLimit
 	}
 	meta.SetStatusCondition(conditions, metav1.Condition{
-		Type: v1alpha1.ConditionStoragePressure, Status: status, Reason: reason, Message: withinCondition(message),
-		ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(st.now),
+		Type:               v1alpha1.ConditionStoragePressure,
+		Status:             status,
+		Reason:             reason,
+		Message:            withinCondition(message),
+		ObservedGeneration: generation,
+		LastTransitionTime: metav1.NewTime(st.now),
 	})
 }
 
 func (st storage) whyUnmeasured(replica string) string {
 	if r := st.measured.Find(replica); r != nil {
-		if older, hint := ag.OlderManager(r, ag.LevelDayTwo, advice.For(st.scope.Server.Namespace, st.scope.Server.Name)); older != "" {
+		if older, hint := ag.OlderManager(r, ag.LevelDayTwo,
+			advice.For(st.scope.Server.Namespace, st.scope.Server.Name)); older != "" {
 			return older + ", which does not measure them (" + hint + ")"
 		}
 	}
 	return replica + " does not respond or has not measured them"
 }
 
-// logWaitsFor returns the replicas that do not receive the transaction log of a primary. It is empty for another replica.
+// logWaitsFor returns the replicas that do not receive the transaction log of a primary. It is empty for
+// another replica.
 func logWaitsFor(s ag.Snapshot, primary string) []string {
 	if p := s.Find(primary); p == nil || p.Local.Role != ag.RolePrimary {
 		return nil

@@ -22,7 +22,12 @@ func measuredGroup(percent ...int64) GroupFacts {
 		const hundredth = 100 << 20
 		r.Manager.Reach = ag.ReachOK
 		r.Manager.Level = ag.LevelDayTwo
-		r.Manager.Volumes = []ag.VolumeUse{{Kind: "data", TotalBytes: 100 * hundredth, UsedBytes: percent[i] * hundredth, AvailableBytes: (100 - percent[i]) * hundredth}}
+		r.Manager.Volumes = []ag.VolumeUse{{
+			Kind:           "data",
+			TotalBytes:     100 * hundredth,
+			UsedBytes:      percent[i] * hundredth,
+			AvailableBytes: (100 - percent[i]) * hundredth,
+		}}
 	}
 	return f
 }
@@ -35,7 +40,8 @@ func TestStoragePressure_AnOlderManagerIsNoAllClear(t *testing.T) {
 	}
 	f.Report.Snapshot.Replicas[1].Manager.Level, f.Report.Snapshot.Replicas[1].Manager.Volumes = ag.LevelLogins, nil
 	s := statusOf(f)
-	if c := FindCondition(s.Conditions, v1alpha1.ConditionStoragePressure); c.Status != "Unknown" || !strings.Contains(c.Message, "kubectl mssql restart shop shop-1") {
+	if c := FindCondition(s.Conditions, v1alpha1.ConditionStoragePressure); c.Status != "Unknown" ||
+		!strings.Contains(c.Message, "kubectl mssql restart shop shop-1") {
 		t.Errorf("%+v", c)
 	}
 	if s.ReplicaStatuses[1].Volume.UsedPercent != nil || *s.ReplicaStatuses[0].Volume.UsedPercent != 10 {
@@ -47,11 +53,14 @@ func TestStoragePressure_NamesTheReplicaThatTheLogWaitsFor(t *testing.T) {
 	t.Parallel()
 	f := measuredGroup(87, 40, 40)
 	f.Report.Snapshot.Replicas[0].Manager.Volumes[0].HeldLogBytes = 5 << 30
-	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionStoragePressure); c.Status != "True" || strings.Contains(c.Message, "transaction log") {
+	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionStoragePressure); c.Status != "True" ||
+		strings.Contains(c.Message, "transaction log") {
 		t.Errorf("all replicas are connected: %+v", c)
 	}
 	f.Report.Snapshot.Replicas[2].Remote.Connected = false
-	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionStoragePressure); !strings.Contains(c.Message, "until it reaches shop-2, and takes over 50%") {
+	if c := FindCondition(
+		statusOf(f).Conditions, v1alpha1.ConditionStoragePressure,
+	); !strings.Contains(c.Message, "until it reaches shop-2, and takes over 50%") {
 		t.Errorf("%+v", c)
 	}
 }
@@ -77,13 +86,21 @@ func TestInstance_ShowsWhatItsEditionLimits(t *testing.T) {
 		return string(c.Status) + " " + c.Reason + " " + c.Message, i.Status.AutoCloseDatabases
 	}
 	const want = "True DatabaseNearLimit the data files of orders have at least 80% of the 10GB that Express allows"
-	express := ag.Product{Version: "16.0.1.1", Edition: "Express Edition (64-bit)", NearLimit: []string{"orders"}, AutoClose: []string{"hr"}}
+	express := ag.Product{
+		Version:   "16.0.1.1",
+		Edition:   "Express Edition (64-bit)",
+		NearLimit: []string{"orders"},
+		AutoClose: []string{"hr"},
+	}
 	for _, p := range []*ag.Product{&express, nil} { // a server that does not report has solved nothing
 		if pressure, closing := after(p); !strings.HasPrefix(pressure, want) || len(closing) != 1 {
 			t.Errorf("%+v: %s, %q", p, pressure, closing)
 		}
 	}
-	if pressure, closing := after(&ag.Product{Version: express.Version, Edition: express.Edition}); strings.HasPrefix(pressure, "True") || closing != nil {
+	if pressure, closing := after(&ag.Product{
+		Version: express.Version,
+		Edition: express.Edition,
+	}); strings.HasPrefix(pressure, "True") || closing != nil {
 		t.Errorf("solved: %s, %q", pressure, closing)
 	}
 }

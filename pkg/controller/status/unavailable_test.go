@@ -19,7 +19,11 @@ func readyInstance() InstanceFacts {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
 	sc := scope.New(desired.For(i), i)
-	sc.Pods["one-0"] = &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}}
+	sc.Pods["one-0"] = &corev1.Pod{
+		Status: corev1.PodStatus{
+			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+		},
+	}
 	return InstanceFacts{Instance: i, Scope: sc, Version: "16.0"}
 }
 
@@ -31,7 +35,10 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 		report   string
 		degraded bool
 	}{
-		{report: `{"notOnline":[{"name":"old","state":"OFFLINE"},{"name":"big","state":"RECOVERING"}]}`, degraded: false},
+		{
+			report:   `{"notOnline":[{"name":"old","state":"OFFLINE"},{"name":"big","state":"RECOVERING"}]}`,
+			degraded: false,
+		},
 		{report: `{"notOnline":[{"name":"shop","state":"SUSPECT"}]}`, degraded: true},
 		{report: `{"statesUnread":true}`, degraded: true},
 		{report: `{}`, degraded: false},
@@ -45,7 +52,9 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 		g.Fill(&g.Group.Status)
 		for _, list := range [][]metav1.Condition{f.Instance.Status.Conditions, g.Group.Status.Conditions} {
 			c := FindCondition(list, v1alpha1.ConditionDegraded)
-			if (c.Status == "True") != step.degraded || strings.Contains(c.Message, "shop is SUSPECT") != step.degraded || FindCondition(list, v1alpha1.ConditionReady).Status != "True" {
+			if (c.Status == "True") != step.degraded ||
+				strings.Contains(c.Message, "shop is SUSPECT") != step.degraded ||
+				FindCondition(list, v1alpha1.ConditionReady).Status != "True" {
 				t.Errorf("%s: %+v", step.report, c)
 			}
 		}
@@ -71,7 +80,9 @@ func TestReleased_Degraded(t *testing.T) {
 		f := readyInstance()
 		f.Manager = managerAtRest()
 		f.Manager.NotOnline = []ag.NotOnline{{Name: "shop", State: ag.DatabaseSuspect}}
-		if f.Fill(&f.Instance.Status); FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionDegraded).Status == "True" {
+		if f.Fill(&f.Instance.Status); FindCondition(
+			f.Instance.Status.Conditions, v1alpha1.ConditionDegraded,
+		).Status == "True" {
 			r.Broken("Degraded is False beside a SUSPECT database", "it is True")
 		}
 	})

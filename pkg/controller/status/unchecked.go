@@ -8,13 +8,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart takes
-// less time, so it does not disturb the other conditions.
+// uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart
+// takes less time, so it does not disturb the other conditions.
 const uncheckedFor = time.Minute
 
-// withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A False
-// condition stays, because a problem is not solved by being unchecked.
-func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, why string, types ...string) {
+// withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A
+// False condition stays, because a problem is not solved by being unchecked.
+func withdrawUnchecked(
+	verdicts map[string]Verdict,
+	before []metav1.Condition,
+	now time.Time,
+	why string,
+	types ...string,
+) {
 	if availableChanged(verdicts, before, now, uncheckedFor) {
 		return
 	}
@@ -43,15 +49,20 @@ func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupSta
 	}
 }
 
-// fencesUnreadable reports whether the annotation of fenced replicas cannot be parsed. The engine then checks and promotes
-// nothing, and waiting does not change that.
+// fencesUnreadable reports whether the annotation of fenced replicas cannot be parsed. The engine then checks and
+// promotes nothing, and waiting does not change that.
 func (f GroupFacts) fencesUnreadable() bool {
 	_, err := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
 	return err != nil
 }
 
 // availableChanged reports whether the condition Available changes in this pass, or has changed within the given time.
-func availableChanged(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, within time.Duration) bool {
+func availableChanged(
+	verdicts map[string]Verdict,
+	before []metav1.Condition,
+	now time.Time,
+	within time.Duration,
+) bool {
 	was := FindCondition(before, v1alpha1.ConditionAvailable)
 	is, judged := verdicts[v1alpha1.ConditionAvailable]
 	return (judged && is.status != was.Status) || now.Sub(was.LastTransitionTime.Time) < within

@@ -23,8 +23,13 @@ var checkedAt = time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 func managerAtRest() ag.Manager {
 	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
 	return ag.Manager{
-		Reach: ag.ReachOK, Level: ag.ManagerLevel, Objects: &ag.ServerObjects{Complete: true},
-		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}, Full: []ag.FullBackup{{DatabaseIdentity: orders, At: checkedAt}}},
+		Reach:   ag.ReachOK,
+		Level:   ag.ManagerLevel,
+		Objects: &ag.ServerObjects{Complete: true},
+		Backups: &ag.BackupHistory{
+			Databases: []ag.DatabaseIdentity{orders},
+			Full:      []ag.FullBackup{{DatabaseIdentity: orders, At: checkedAt}},
+		},
 	}
 }
 
@@ -56,7 +61,10 @@ func (f *GroupFacts) passAfter(d time.Duration) {
 
 func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 	t.Parallel()
-	types := []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionServerObjectsInSync}
+	types := []string{
+		v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesJoined,
+		v1alpha1.ConditionServerObjectsInSync,
+	}
 	for name, x := range map[string]struct {
 		fail func(*GroupFacts)
 		also []string
@@ -66,10 +74,13 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 			p.Local = ag.Local{Reach: ag.ReachTimeout}
 			p.Manager = ag.Manager{Reach: ag.ReachTimeout}
 		}},
-		"the pass fails": {fail: func(f *GroupFacts) {
-			f.Report = nil
-			f.Err = errors.New("no Lease")
-		}, also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
+		"the pass fails": {
+			fail: func(f *GroupFacts) {
+				f.Report = nil
+				f.Err = errors.New("no Lease")
+			},
+			also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady},
+		},
 	} {
 		f := groupAtRest()
 		expect := func(when string, want metav1.ConditionStatus) {
@@ -104,7 +115,8 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	f.Now = checkedAt.Add(time.Hour)
 	f.Fill(&i.Status)
 	for _, kind := range []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp} {
-		if c := FindCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown || !strings.Contains(c.Message, "one-0") {
+		if c := FindCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown ||
+			!strings.Contains(c.Message, "one-0") {
 			t.Errorf("got %+v", c)
 		}
 	}
@@ -130,10 +142,18 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 		}
 		expect := func(when string, allClear bool) {
 			t.Helper()
-			ready := slices.ContainsFunc(s.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.FailoverReady })
-			got := []bool{ready, s.SafeTargets != "0", FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady).Status == metav1.ConditionTrue, s.Phase == v1alpha1.PhaseHealthy}
+			ready := slices.ContainsFunc(s.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+				return r.FailoverReady
+			})
+			got := []bool{
+				ready,
+				s.SafeTargets != "0",
+				FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady).Status == metav1.ConditionTrue,
+				s.Phase == v1alpha1.PhaseHealthy,
+			}
 			if slices.Contains(got, !allClear) {
-				t.Errorf("%s, %s: a replica is ready, there are safe targets, FailoverReady, Healthy: %v", name, when, got)
+				t.Errorf("%s, %s: a replica is ready, there are safe targets, FailoverReady, Healthy: %v",
+					name, when, got)
 			}
 		}
 		passAfter(0)

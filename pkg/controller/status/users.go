@@ -13,8 +13,8 @@ import (
 // namedOrphans is the number of orphaned users that the condition names.
 const namedOrphans = 5
 
-// usersHaveLogins returns the verdict for UsersHaveLogins from the report of the primary's instance manager, and whether it is
-// known.
+// usersHaveLogins returns the verdict for UsersHaveLogins from the report of the primary's instance
+// manager, and whether it is known.
 func usersHaveLogins(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Manager.Users == nil {
@@ -23,7 +23,8 @@ func usersHaveLogins(f GroupFacts) (Verdict, bool) {
 	return orphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
 }
 
-// orphanedUsers returns the verdict that names the database users without a login, each with the statement that fixes it.
+// orphanedUsers returns the verdict that names the database users without a login, each with the
+// statement that fixes it.
 func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0
@@ -45,12 +46,15 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	case users.Problem != "":
 		return unsure(v1alpha1.ReasonNotChecked, inShort(users.Problem))
 	}
-	return yes(v1alpha1.ReasonAsExpected, "every user of a SQL login has that login; databases with AUTO_CLOSE, or that are not open to all, are not read")
+	return yes(v1alpha1.ReasonAsExpected,
+		"every user of a SQL login has that login; databases with AUTO_CLOSE, "+
+			"or that are not open to all, are not read")
 }
 
 func orphanText(database string, u ag.Orphan) string {
 	if u.Login == "" {
-		return fmt.Sprintf("User %s of %s has none; map it to a login, or run in that database: %s", u.User, database, tsql.DropUserManually(u.User))
+		return fmt.Sprintf("User %s of %s has none; map it to a login, or run in that database: %s",
+			u.User, database, tsql.DropUserManually(u.User))
 	}
 	return fmt.Sprintf("User %s of %s has another SID than login %s, which gets Msg 916; run in that database: %s",
 		u.User, database, u.Login, tsql.MapUserManually(u.User, u.Login))

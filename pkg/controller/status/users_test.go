@@ -27,8 +27,18 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		"none":     {users: ag.Users{}, status: "True", says: nil},
 		"not read": {users: ag.Users{Problem: "Msg 1222"}, status: "Unknown", says: []string{"Msg 1222"}},
 		"ignored":  {users: ag.Users{Orphans: orphans[1:]}, status: "True", says: nil},
-		"some": {users: ag.Users{Orphans: orphans, Problem: "Msg 1222"}, status: "False",
-			says: []string{"Msg 916", "web of Alt", "ALTER USER [web] WITH LOGIN = [web]", "old of Alt", "DROP USER [old]", "1 more"}},
+		"some": {
+			users:  ag.Users{Orphans: orphans, Problem: "Msg 1222"},
+			status: "False",
+			says: []string{
+				"Msg 916",
+				"web of Alt",
+				"ALTER USER [web] WITH LOGIN = [web]",
+				"old of Alt",
+				"DROP USER [old]",
+				"1 more",
+			},
+		},
 	} {
 		f := groupAtRest()
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
@@ -44,8 +54,13 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		}
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}}}.Fill(&i.Status)
-	if c := FindCondition(i.Status.Conditions, v1alpha1.ConditionUsersHaveLogins); c.Reason != v1alpha1.ReasonOrphanedUsers {
+	InstanceFacts{
+		Instance: i,
+		Scope:    scope.New(desired.For(i), i),
+		Manager:  ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}},
+	}.Fill(&i.Status)
+	if c := FindCondition(i.Status.Conditions,
+		v1alpha1.ConditionUsersHaveLogins); c.Reason != v1alpha1.ReasonOrphanedUsers {
 		t.Errorf("of an instance: %+v", c)
 	}
 }
@@ -62,7 +77,10 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 			t.Errorf("%s: %+v", when, c)
 		}
 	}
-	replicas[1].Manager.Objects = &ag.ServerObjects{Jobs: []string{"has linked server erp, which the primary lacks"}, JobCount: 1}
+	replicas[1].Manager.Objects = &ag.ServerObjects{
+		Jobs:     []string{"has linked server erp, which the primary lacks"},
+		JobCount: 1,
+	}
 	expect("while it responds", v1alpha1.ReasonJobsDiffer)
 	replicas[1].Manager = ag.Manager{Reach: ag.ReachTimeout}
 	expect("while it is away", v1alpha1.ReasonJobsDiffer)
@@ -75,7 +93,10 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *testing.T) {
 	t.Parallel()
 	f := groupAtRest()
-	f.Report.Snapshot.Replicas[1].Manager.Objects = &ag.ServerObjects{Differences: []ag.LoginDifference{{Login: "web", What: "is only here"}}, Count: 1}
+	f.Report.Snapshot.Replicas[1].Manager.Objects = &ag.ServerObjects{
+		Differences: []ag.LoginDifference{{Login: "web", What: "is only here"}},
+		Count:       1,
+	}
 	command := "kubectl mssql failover shop --to shop-1 -n " + f.Group.Namespace
 	if v, _ := serverObjectsInSync(f); !strings.Contains(v.message, command) {
 		t.Errorf("got %+v", v)

@@ -30,9 +30,12 @@ func (f GroupFacts) Writes() ag.Writes {
 	return w
 }
 
-// commitsBlocked reports whether the engine has found that commits on the primary are blocked and that waiting will not help.
+// commitsBlocked reports whether the engine has found that commits on the primary are blocked and that
+// waiting will not help.
 func (f GroupFacts) commitsBlocked() bool {
-	return slices.ContainsFunc(f.Report.Decision.Blocks, func(b ag.Block) bool { return b.BlocksCommits() && b.Replica == f.Holder() })
+	return slices.ContainsFunc(f.Report.Decision.Blocks, func(b ag.Block) bool {
+		return b.BlocksCommits() && b.Replica == f.Holder()
+	})
 }
 
 // writesReason returns the condition reason for writes that are not known to work.
@@ -49,14 +52,15 @@ func writesReason(w ag.Writes) string {
 	}
 }
 
-// fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it while s
-// still has the conditions of the previous pass.
+// fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it
+// while s still has the conditions of the previous pass.
 func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	w := f.Writes()
 	ongoing := s.OngoingOutage()
 	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
-	wasUp := (before.Reason != "" && before.Status != metav1.ConditionFalse) || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
+	wasUp := (before.Reason != "" && before.Status != metav1.ConditionFalse) ||
+		before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
 	begins := w.Down() && wasUp && f.Initialized()
 	switch {
 	case ongoing != nil && w.State == ag.WritesOK && f.CutOff == nil:
@@ -74,15 +78,20 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// MarkDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do not follow from these stay.
+// MarkDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do not
+// follow from these stay.
 // The replicas in unready no longer count as safe targets.
 func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time, unready ...ag.Readiness) {
-	verdicts := map[string]Verdict{v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why), v1alpha1.ConditionHealthy: no(writesReason(w), w.Why)}
+	verdicts := map[string]Verdict{
+		v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why),
+		v1alpha1.ConditionHealthy:   no(writesReason(w), w.Why),
+	}
 	if len(unready) > 0 {
 		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(s, unready)
 	}
 	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
-		verdicts[was.Type] = Verdict{status: was.Status, reason: was.Reason, message: was.Message} // setConditions removes this condition unless it has a verdict
+		// setConditions removes this condition unless it has a verdict
+		verdicts[was.Type] = Verdict{status: was.Status, reason: was.Reason, message: was.Message}
 	}
 	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
 	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {

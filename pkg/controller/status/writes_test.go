@@ -28,21 +28,65 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 		status          metav1.ConditionStatus
 		reason, message string
 	}{
-		"a short wait":     {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 300 * time.Millisecond }, status: "True", reason: v1alpha1.ReasonAsExpected, message: "is the primary"},
-		"a long wait":      {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 2 * time.Second }, status: "Unknown", reason: v1alpha1.ReasonCommitsSlow, message: "port 5022"},
-		"a very long wait": {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 8 * time.Second }, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "port 5022"},
-		"no secondary":     {change: cutOffFromSecondaries, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "shop-1 and shop-2, but has no connection"},
-		"no write lease":   {change: func(f *GroupFacts) { primary(f).Local.LeaseEnabled = true }, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "write lease has expired"},
-		"no role label":    {change: func(f *GroupFacts) { primary(f).Pod.RoleLabel = "" }, status: "False", reason: v1alpha1.ReasonServiceLeadsElsewhere, message: "role label"},
-		"no selector label": {change: func(f *GroupFacts) {
-			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
+		"a short wait": {
+			change:  func(f *GroupFacts) { primary(f).Local.CommitWait = 300 * time.Millisecond },
+			status:  "True",
+			reason:  v1alpha1.ReasonAsExpected,
+			message: "is the primary",
 		},
-			status: "False", reason: v1alpha1.ReasonServiceLeadsElsewhere, message: "a label is missing"},
-		"a doubt during the pass": {change: func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} }, status: "Unknown", reason: v1alpha1.ReasonCommitsSlow, message: "later"},
-		"a pass that failed": {change: func(f *GroupFacts) {
-			f.Report = nil
-			f.Err = errors.New("broken")
-		}, status: "Unknown", reason: v1alpha1.ReasonNoPrimary, message: "broken"},
+		"a long wait": {
+			change:  func(f *GroupFacts) { primary(f).Local.CommitWait = 2 * time.Second },
+			status:  "Unknown",
+			reason:  v1alpha1.ReasonCommitsSlow,
+			message: "port 5022",
+		},
+		"a very long wait": {
+			change:  func(f *GroupFacts) { primary(f).Local.CommitWait = 8 * time.Second },
+			status:  "False",
+			reason:  v1alpha1.ReasonCommitsBlocked,
+			message: "port 5022",
+		},
+		"no secondary": {
+			change:  cutOffFromSecondaries,
+			status:  "False",
+			reason:  v1alpha1.ReasonCommitsBlocked,
+			message: "shop-1 and shop-2, but has no connection",
+		},
+		"no write lease": {
+			change:  func(f *GroupFacts) { primary(f).Local.LeaseEnabled = true },
+			status:  "False",
+			reason:  v1alpha1.ReasonCommitsBlocked,
+			message: "write lease has expired",
+		},
+		"no role label": {
+			change:  func(f *GroupFacts) { primary(f).Pod.RoleLabel = "" },
+			status:  "False",
+			reason:  v1alpha1.ReasonServiceLeadsElsewhere,
+			message: "role label",
+		},
+		"no selector label": {
+			change: func(f *GroupFacts) {
+				f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
+			},
+			status:  "False",
+			reason:  v1alpha1.ReasonServiceLeadsElsewhere,
+			message: "a label is missing",
+		},
+		"a doubt during the pass": {
+			change:  func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} },
+			status:  "Unknown",
+			reason:  v1alpha1.ReasonCommitsSlow,
+			message: "later",
+		},
+		"a pass that failed": {
+			change: func(f *GroupFacts) {
+				f.Report = nil
+				f.Err = errors.New("broken")
+			},
+			status:  "Unknown",
+			reason:  v1alpha1.ReasonNoPrimary,
+			message: "broken",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,10 +94,13 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 			f.Group.Status = statusOf(f)
 			c.change(&f)
 			s := statusOf(f)
-			if got := FindCondition(s.Conditions, v1alpha1.ConditionAvailable); got.Status != c.status || got.Reason != c.reason || !strings.Contains(got.Message, c.message) {
+			if got := FindCondition(s.Conditions, v1alpha1.ConditionAvailable); got.Status != c.status ||
+				got.Reason != c.reason ||
+				!strings.Contains(got.Message, c.message) {
 				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
 			}
-			if s.PrimaryReplica != "shop-0" || (f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
+			if s.PrimaryReplica != "shop-0" ||
+				(f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
 				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
 			}
 		})
@@ -81,7 +128,10 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	pass(40*time.Second, cutOffFromSecondaries)
 	pass(65*time.Second, func(*GroupFacts) {})
 	pass(70*time.Second, func(*GroupFacts) {})
-	if len(s.Outages) != 1 || s.OngoingOutage() != nil || s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second || s.Outages[0].EndedAt.Sub(statustest.Now) != 65*time.Second {
+	if len(s.Outages) != 1 ||
+		s.OngoingOutage() != nil ||
+		s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second ||
+		s.Outages[0].EndedAt.Sub(statustest.Now) != 65*time.Second {
 		t.Errorf("outages %+v, want one from 2 s to 65 s", s.Outages)
 	}
 }
@@ -147,11 +197,16 @@ func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	for _, step := range []struct {
 		replica, left string
 		ready         metav1.ConditionStatus
-	}{{replica: "shop-1", left: "1", ready: metav1.ConditionTrue}, {replica: "shop-2", left: "0", ready: metav1.ConditionFalse}} {
+	}{
+		{replica: "shop-1", left: "1", ready: metav1.ConditionTrue},
+		{replica: "shop-2", left: "0", ready: metav1.ConditionFalse},
+	} {
 		MarkDoubtful(&s, ag.Writes{State: ag.WritesSlow, Why: "commits are blocked"}, statustest.Now,
 			ag.Readiness{Replica: step.replica, Rule: "R12", Message: "database new is SYNCHRONIZING"})
-		if c := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); s.SafeTargets != step.left || c.Status != step.ready {
-			t.Errorf("without %s: %s safe targets, FailoverReady is %s: %s", step.replica, s.SafeTargets, c.Status, c.Message)
+		if c := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); s.SafeTargets != step.left ||
+			c.Status != step.ready {
+			t.Errorf("without %s: %s safe targets, FailoverReady is %s: %s",
+				step.replica, s.SafeTargets, c.Status, c.Message)
 		}
 	}
 	if r := s.ReplicaStatuses[1]; r.FailoverReady || !strings.Contains(r.FailoverRefusal, "database new") {

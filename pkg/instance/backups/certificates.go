@@ -126,12 +126,15 @@ func (d *duty) certificateProblems() (problems []backup.Problem) {
 	for _, db := range d.databases {
 		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), d.isDropped) {
 			p := backup.Problem{
-				Severity: backup.SeverityFailing, Reason: "CertificateNotSaved", Database: db.Name,
-				Message: "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
-				Remedy:  "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
+				Severity: backup.SeverityFailing,
+				Reason:   "CertificateNotSaved",
+				Database: db.Name,
+				Message:  "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
+				Remedy:   "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
 			}
 			switch err := d.unsaved[thumbprint]; {
-			case !d.leads() && !db.Grouped && d.newestCertificate() == "": // with declared encryption the primary has them all
+			// with declared encryption the primary has them all
+			case !d.leads() && !db.Grouped && d.newestCertificate() == "":
 				p.Severity = backup.SeverityNote
 				p.Message = p.Message + ", which is saved only if the primary has it too"
 			case d.leads() && err != nil:

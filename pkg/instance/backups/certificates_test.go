@@ -56,7 +56,9 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 			return tdeConn{Conn: c, certificate: &certificate}, err
 		}
 		saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
-			Epoch: func() int64 { return 0 }, ObjectOf: func(string) string { return "" }, Restores: func() (none ag.Restores) { return none },
+			Epoch:    func() int64 { return 0 },
+			ObjectOf: func(string) string { return "" },
+			Restores: func() (none ag.Restores) { return none },
 		})
 		k.OnRound("NotSaved", "save", saver.Save)
 		k.SaveCertificate = saver.SaveCertificate
@@ -88,7 +90,9 @@ func TestCertificate_IsSavedBeforeTheManifestAndAgainAfterALoss(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		_, encrypt := w.withSaver()
 		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
-			if _, saved := w.newestServerSet(); op == storetest.OpPut && strings.Contains(key, "/catalog/") && saved == 0 {
+			if _, saved := w.newestServerSet(); op == storetest.OpPut &&
+				strings.Contains(key, "/catalog/") &&
+				saved == 0 {
 				w.t.Error("a manifest is written before its certificate")
 			}
 			return nil

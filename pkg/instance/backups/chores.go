@@ -22,8 +22,8 @@ const (
 
 // chores is the work beside the backups.
 type chores struct {
-	// replicas has other software's backups. They were read after the survey foreignSeen, and foreignPlanned is true once the plan
-	// has considered them.
+	// replicas has other software's backups. They were read after the survey foreignSeen, and foreignPlanned is true
+	// once the plan has considered them.
 	foreign        chore
 	replicas       []replicaFacts
 	foreignSeen    int
@@ -49,9 +49,9 @@ type hook struct {
 	run          func(context.Context, spool.Own) error
 }
 
-// OnRound registers work for the instance manager of an instance or of the primary. It runs when that takes over, after each round of
-// full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is tried again. Call OnRound before
-// Rounds.
+// OnRound registers work for the instance manager of an instance or of the primary. It runs when that takes over, after
+// each round of full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is
+// tried again. Call OnRound before Rounds.
 func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
 	k.hooks = append(k.hooks, hook{reason: reason, what: what, run: run})
 }
@@ -67,7 +67,9 @@ func (d *duty) doChores() {
 	if starts := d.Starts.Load(); starts != d.quietIn && d.isDue(&d.quiet) {
 		d.quietIn = starts
 		d.start(&d.quiet, 0, time.Hour, func(ctx context.Context) func() {
-			d.LogOnce("backups: trace flag 3226", d.WithSysadmin(ctx, func(c mssql.Conn) error { return c.Exec(ctx, tsql.QuietBackups()) }))
+			d.LogOnce("backups: trace flag 3226", d.WithSysadmin(ctx, func(c mssql.Conn) error {
+				return c.Exec(ctx, tsql.QuietBackups())
+			}))
 			return func() {}
 		})
 	}

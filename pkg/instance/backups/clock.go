@@ -20,7 +20,8 @@ const (
 	reasonClock   = "ClockDiffers"
 )
 
-// serverClock returns the local time of a server whose clock was about so far ahead of UTC at a moment: the named zone if that agrees.
+// serverClock returns the local time of a server whose clock was about so far ahead of UTC at a moment:
+// the named zone if that agrees.
 func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *time.Location, agrees bool) {
 	seconds := int(ahead.Round(offsetStep).Seconds())
 	if zone, err := cron.Zone(zoneName); err == nil {
@@ -35,14 +36,16 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 func (d *duty) noteClock(found surveyed) {
 	var differs error
 	if clock, agrees := serverClock(d.policy.Zone, found.at, found.ahead); !agrees && d.managed() {
-		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone", found.at.In(clock).Format("-07:00"))
+		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",
+			found.at.In(clock).Format("-07:00"))
 	}
-	d.trouble(reasonClock, backup.SeverityNote, "the clock of SQL Server disagrees with the time zone "+cmp.Or(d.policy.Zone, "UTC"),
+	d.trouble(reasonClock, backup.SeverityNote,
+		"the clock of SQL Server disagrees with the time zone "+cmp.Or(d.policy.Zone, "UTC"),
 		"set spec.timezone to a zone with the offset that you want, or update the image", differs)
 }
 
-// notBefore returns the first moment from a time on at which the clocks of a zone show the digits of shown. If they do not show them
-// any more, it returns that time.
+// notBefore returns the first moment from a time on at which the clocks of a zone show the digits of shown. If they do
+// not show them any more, it returns that time.
 func notBefore(from, shown time.Time, zone *time.Location) time.Time {
 	best := time.Time{}
 	for _, near := range []time.Time{shown.Add(-24 * time.Hour), shown.Add(24 * time.Hour)} {

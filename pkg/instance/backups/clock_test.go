@@ -17,12 +17,19 @@ import (
 )
 
 func TestClock_ThatDisagreesWithItsZone(t *testing.T) {
-	for zone, minutes := range map[string]int{"Asia/Tehran": 270, "America/New_York": -360, "Europe/Berlin": 0, "": 345} {
+	for zone, minutes := range map[string]int{
+		"Asia/Tehran":      270,
+		"America/New_York": -360,
+		"Europe/Berlin":    0,
+		"":                 345,
+	} {
 		t.Run(zone, func(t *testing.T) {
 			inWorld(t, setup{engine: engine.Config{TimeZone: time.FixedZone("", minutes*60)}}, func(w *world) {
 				w.policy.Zone = zone
 				w.policy.LogIntervalSeconds = 30
-				w.ready("orders").once("BACKUP LOG", func(error) error { return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"} })
+				w.ready("orders").once("BACKUP LOG", func(error) error {
+					return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
+				})
 				moments := w.writeFor(time.Minute, "orders")
 				w.caughtUp(5 * time.Minute)
 				w.restorable("orders", moments...)
@@ -53,7 +60,10 @@ func TestClock_ThatChangesOnOtherDaysThanItsZone(t *testing.T) {
 					w.restorable("orders", slices.DeleteFunc(moments, func(at time.Time) bool {
 						_, err := w.plan("orders", at)
 						e, refused := errors.AsType[*archive.PlanError](err)
-						return refused && e.Reason == chain.ClockChanged && e.After.Sub(e.Before) < 30*time.Second && at.Sub(change).Abs() < 30*time.Second
+						return refused &&
+							e.Reason == chain.ClockChanged &&
+							e.After.Sub(e.Before) < 30*time.Second &&
+							at.Sub(change).Abs() < 30*time.Second
 					})...)
 				})
 			})

@@ -40,8 +40,12 @@ type conflict struct {
 
 func (c conflict) problem(now time.Time, active bool) (backup.Problem, bool) {
 	return backup.Problem{
-		Severity: backup.SeverityConflict, Reason: reasonConflict, Since: c.at, Message: c.message,
-		Remedy: "if a copy of this cluster uses the same store, give it another prefix; the operator starts a new archive",
+		Severity: backup.SeverityConflict,
+		Reason:   reasonConflict,
+		Since:    c.at,
+		Message:  c.message,
+		Remedy: "if a copy of this cluster uses the same store, give it another prefix; " +
+			"the operator starts a new archive",
 	}, active || (!c.at.IsZero() && now.Sub(c.at) < daily)
 }
 
@@ -69,7 +73,8 @@ func (d *duty) afterCheck(epoch int64, err error) bool {
 	other, found := errors.AsType[intruder](err)
 	switch {
 	case found:
-		message := fmt.Sprintf("archive %s has backups of another history than this server's: %s", d.policy.Archive, other)
+		message := fmt.Sprintf("archive %s has backups of another history than this server's: %s",
+			d.policy.Archive, other)
 		d.watch.found, d.watch.epoch, d.conflict = true, epoch, conflict{at: d.now(), message: message}
 		d.storeFailure.Record(d.now(), reasonConflict, message, "wait for the operator to start a new archive")
 		d.Log.Warn("Another server writes to the archive", "archive", d.policy.Archive, "evidence", string(other))
@@ -82,9 +87,9 @@ func (d *duty) afterCheck(epoch int64, err error) bool {
 	return err == nil
 }
 
-// checkTerms fails if the archive contradicts a term. It does if another run had the same epoch, or one since the previous epoch, as
-// when a replaced primary returns in a group without a Lease. A later epoch contradicts only the current term: it is then that of a
-// clone.
+// checkTerms fails if the archive contradicts a term. It does if another run had the same epoch, or one since the
+// previous epoch, as when a replaced primary returns in a group without a Lease. A later epoch contradicts only the
+// current term: it is then that of a clone.
 func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Term, current bool) error {
 	if d.Omit.Has("B2") {
 		return nil
@@ -107,7 +112,8 @@ func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Te
 	return err
 }
 
-// withhold keeps a past term that the archive contradicts, and its sets, out of the store. They stay in the spool for people.
+// withhold keeps a past term that the archive contradicts, and its sets, out of the store. They stay in
+// the spool for people.
 func (d *duty) withhold(term chain.Term, why error) {
 	d.terms = d.terms[1:]
 	n := len(d.entries)
@@ -116,7 +122,8 @@ func (d *duty) withhold(term chain.Term, why error) {
 		d.LogOnce("backups: deleting from the spool", d.site.Disk.Remove(d.termFile(term)))
 		return
 	}
-	d.trouble("TermWithheld", backup.SeverityNote, fmt.Sprintf("the backups of %s from epoch %d do not belong to the archive", d.Identity.Pod, term.Epoch),
+	d.trouble("TermWithheld", backup.SeverityNote,
+		fmt.Sprintf("the backups of %s from epoch %d do not belong to the archive", d.Identity.Pod, term.Epoch),
 		"they are in "+d.site.Disk.Path(d.folder)+"; copy them elsewhere if you need them, then delete them", why)
 }
 
@@ -152,8 +159,9 @@ func (d *duty) watchIfDue() {
 	})
 }
 
-// confirm waits for a proof of authority in an epoch that was asked for after this call began. A successor's objects look like those of
-// another cluster, and only that proof tells them apart. failsafe says whether the word of the other instance managers is enough.
+// confirm waits for a proof of authority in an epoch that was asked for after this call began. A successor's objects
+// look like those of another cluster, and only that proof tells them apart. failsafe says whether the word of the other
+// instance managers is enough.
 func (k *Scheduler) confirm(ctx context.Context, epoch int64, failsafe bool) error {
 	began := k.mono()
 	grant := backup.LeaseEpoch(epoch)
@@ -162,7 +170,9 @@ func (k *Scheduler) confirm(ctx context.Context, epoch int64, failsafe bool) err
 		v := k.View.Snapshot()
 		p := state.Proof
 		switch {
-		case v.LastRole != ag.RolePrimary, k.HasLease() && state.GrantedEpoch != grant, k.mono()-began > 2*state.Timing.A:
+		case v.LastRole != ag.RolePrimary,
+			k.HasLease() && state.GrantedEpoch != grant,
+			k.mono()-began > 2*state.Timing.A:
 			return errNoAuthority
 		case !k.HasLease() && v.LocalKnown, p.Valid && p.Epoch == grant && p.Sent >= began && (failsafe || !p.Failsafe):
 			return nil

@@ -23,7 +23,8 @@ func (w *world) theirLog(n *node) {
 
 func (w *world) theirData(n *node, options string) {
 	device := w.elsewhere("orders.bak")
-	n.sql("BACKUP DATABASE [orders] TO "+device+" WITH "+options+"NO_CHECKSUM, NO_COMPRESSION", "RESTORE VERIFYONLY FROM "+device)
+	n.sql("BACKUP DATABASE [orders] TO "+device+" WITH "+options+"NO_CHECKSUM, NO_COMPRESSION",
+		"RESTORE VERIFYONLY FROM "+device)
 }
 
 func TestOtherSoftware_OneLogBackupIsAHole(t *testing.T) {
@@ -33,7 +34,9 @@ func TestOtherSoftware_OneLogBackupIsAHole(t *testing.T) {
 		w.theirData(w.nodes[1], "COPY_ONLY, ")
 		w.theirLog(w.nodes[1])
 		w.write("orders")
-		w.problem(2*time.Minute, backup.SeverityConflict, rules.ReasonForeignLogs, "login sa on ag1-1", "orders_LOG.trn")
+		w.problem(
+			2*time.Minute, backup.SeverityConflict, rules.ReasonForeignLogs, "login sa on ag1-1", "orders_LOG.trn",
+		)
 		w.caughtUp(4 * time.Minute)
 		w.wantData("orders", "FD")
 		at := w.write("orders")
@@ -58,7 +61,8 @@ func TestOtherSoftware_RegularLogBackupsPauseOurs(t *testing.T) {
 					w.theirLog(n)
 					time.Sleep(2 * time.Minute)
 				}
-				w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs, "takes log backups of orders", "login sa", "stop that job")
+				w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs, "takes log backups of orders",
+					"login sa", "stop that job")
 				if _, err := n.BackUpLog(w.t.Context(), "orders", false); err == nil || n.sent("BACKUP LOG") > 0 {
 					w.t.Fatal("the other chain was broken")
 				}
@@ -79,7 +83,8 @@ func TestOtherSoftware_DifferentialsKeepTheirBase(t *testing.T) {
 		w.create("orders")
 		w.theirData(n, "")
 		w.theirData(n, "DIFFERENTIAL, ")
-		const query = "SELECT differential_base_guid FROM sys.master_files WHERE database_id = DB_ID(N'orders') AND file_id = 1"
+		const query = "SELECT differential_base_guid FROM sys.master_files WHERE database_id = DB_ID(N'orders') " +
+			"AND file_id = 1"
 		base := n.ask(query)
 		w.ready()
 		w.problem(0, backup.SeverityConflict, rules.ReasonForeignDiffs)
@@ -107,7 +112,9 @@ func TestOtherCluster_GetsNoMixedChain(t *testing.T) {
 				w.problem(afterStart, backup.SeverityConflict, reasonConflict, "clone")
 				keys := len(w.store.Keys())
 				w.writeFor(time.Minute, "orders")
-				if !n.summary().NeedsNewArchive || len(w.store.Keys()) != keys || n.task(ag.BackupTask{}).State != ag.TaskFailed {
+				if !n.summary().NeedsNewArchive ||
+					len(w.store.Keys()) != keys ||
+					n.task(ag.BackupTask{}).State != ag.TaskFailed {
 					w.t.Fatalf("%+v", n.summary())
 				}
 				w.change(func() { w.policy.Archive = "ag1-second" })
@@ -196,7 +203,12 @@ func TestGroupWithoutALease_AReplacedPrimaryReturns(t *testing.T) {
 		time.Sleep(time.Minute)
 		a, err := archive.Open(w.t.Context(), w.store, archiveID)
 		if err == nil {
-			err = a.PutTerm(w.t.Context(), chain.Term{Epoch: time.Now().Unix(), Since: time.Now(), Replica: "ag1-1", Run: "successor"})
+			err = a.PutTerm(w.t.Context(), chain.Term{
+				Epoch:   time.Now().Unix(),
+				Since:   time.Now(),
+				Replica: "ag1-1",
+				Run:     "successor",
+			})
 		}
 		if err != nil {
 			w.t.Fatal(err)
@@ -236,7 +248,10 @@ func TestOtherSoftware_AReplacementIsNoAllClear(t *testing.T) {
 			}
 		}
 		record(note)
-		for _, step := range []string{"ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]", "DROP DATABASE [orders]"} {
+		for _, step := range []string{
+			"ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]",
+			"DROP DATABASE [orders]",
+		} {
 			n.sql(step)
 			time.Sleep(2 * surveyEvery)
 			w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs)

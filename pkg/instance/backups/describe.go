@@ -63,8 +63,8 @@ func algorithm(ctx context.Context, c mssql.Conn, id string, row mssql.Row) stri
 	return ""
 }
 
-// describe enters a row of tsql.BackupRecord or tsql.BackupHeader into a draft. The row decides which database it is, because a
-// name can have passed to another one since the survey.
+// describe enters a row of tsql.BackupRecord or tsql.BackupHeader into a draft. The row decides which database it is,
+// because a name can have passed to another one since the survey.
 func describe(s *chain.Set, row mssql.Row) error {
 	if !setrow.Describe(s, row) || s.Kind == "" {
 		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
@@ -73,8 +73,9 @@ func describe(s *chain.Set, row mssql.Row) error {
 	if !row.Null(tsql.BrokerOn) {
 		s.Broker = new(row.Bool(tsql.BrokerOn))
 	}
-	// The start is the instance manager's own reading, so every commit before it is inside. SQL Server's times are local and in
-	// whole seconds. They serve only for the offset of its clock, and for the finish of a backup whose end was not seen.
+	// The start is the instance manager's own reading, so every commit before it is inside. SQL Server's
+	// times are local and in whole seconds. They serve only for the offset of its clock, and for the
+	// finish of a backup whose end was not seen.
 	s.End = s.Start
 	finish := row.Time("BackupFinishDate")
 	if s.Finish.IsZero() {

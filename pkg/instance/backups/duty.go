@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// duty is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those run in
-// workers and read nothing that changes.
+// duty is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those run
+// in workers and read nothing that changes.
 type duty struct {
 	*Scheduler
 	ctx    context.Context
@@ -43,7 +43,13 @@ type duty struct {
 }
 
 func newDuty(ctx context.Context, k *Scheduler) *duty {
-	d := &duty{Scheduler: k, policy: k.policy, folder: path.Join(outFolder, k.policy.Archive), troubles: map[string]backup.Problem{}, changed: true}
+	d := &duty{
+		Scheduler: k,
+		policy:    k.policy,
+		folder:    path.Join(outFolder, k.policy.Archive),
+		troubles:  map[string]backup.Problem{},
+		changed:   true,
+	}
 	d.ctx, d.cancel = context.WithCancel(ctx)
 	return d
 }
@@ -66,7 +72,8 @@ func (d *duty) follow(p backup.Policy) {
 	if first := d.schedule == (rules.Schedule{}); d.managed() && (first || d.survey.next == 0) {
 		var err error
 		d.schedule, err = rules.NewSchedule(p)
-		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups", "correct spec.backup", err)
+		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
+			"correct spec.backup", err)
 	}
 	if p.Recipient != d.policy.Recipient { // the certificates must be saved for the new recovery key
 		d.unsaved = nil
@@ -167,7 +174,11 @@ func (d *duty) trouble(reason string, severity backup.Severity, what, remedy str
 		old.Since = d.now()
 	}
 	d.troubles[reason] = backup.Problem{
-		Severity: severity, Reason: reason, Message: what + ": " + err.Error(), Remedy: cmp.Or(store.RemedyOf(err), remedy), Since: old.Since,
+		Severity: severity,
+		Reason:   reason,
+		Message:  what + ": " + err.Error(),
+		Remedy:   cmp.Or(store.RemedyOf(err), remedy),
+		Since:    old.Since,
 	}
 }
 
@@ -176,10 +187,20 @@ func (d *duty) situation() rules.Situation {
 	room := d.space.Of(v1alpha1.VolumeBackup)
 	certificate, held := d.encryptor()
 	return rules.Situation{
-		Free: d.space.Of(v1alpha1.VolumeLog).Free, SpoolFree: room.Free, SpoolTotal: room.Total,
-		Backlog: d.backlog() > d.slots.Interval, Conflict: d.conflicted(),
-		Now: d.now(), Mode: d.policy.Mode, Commands: advice.For(d.Config.Namespace, d.Config.Name), Slots: d.slots,
-		Epoch: d.term.Epoch,
-		Store: d.storeFailure, Forced: d.forced, Omits: d.Omit.Has, Encrypts: certificate != "", Held: held,
+		Free:       d.space.Of(v1alpha1.VolumeLog).Free,
+		SpoolFree:  room.Free,
+		SpoolTotal: room.Total,
+		Backlog:    d.backlog() > d.slots.Interval,
+		Conflict:   d.conflicted(),
+		Now:        d.now(),
+		Mode:       d.policy.Mode,
+		Commands:   advice.For(d.Config.Namespace, d.Config.Name),
+		Slots:      d.slots,
+		Epoch:      d.term.Epoch,
+		Store:      d.storeFailure,
+		Forced:     d.forced,
+		Omits:      d.Omit.Has,
+		Encrypts:   certificate != "",
+		Held:       held,
 	}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// encryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an archive continues as
-// it was, and a new one is held: it gets no backups.
+// encryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an archive
+// continues as it was, and a new one is held: it gets no backups.
 func (d *duty) encryptor() (thumbprint string, held bool) {
 	if !d.policy.Encrypt || d.policy.Encryptor != "" {
 		return strings.ToLower(d.policy.Encryptor), false
@@ -37,13 +37,17 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 
 // heldProblem is zero unless the archive is known to be held. One that was not read yet may turn out to have backups.
 func (d *duty) heldProblem(s rules.Situation) backup.Problem {
-	unread := slices.ContainsFunc(d.active, func(db *rules.Database) bool { return db.History == nil && db.State == "" })
+	unread := slices.ContainsFunc(d.active, func(db *rules.Database) bool {
+		return db.History == nil && db.State == ""
+	})
 	if !s.Held || (unread && !s.Store.Failing()) {
 		return backup.Problem{}
 	}
 	return backup.Problem{
-		Severity: backup.SeverityFailing, Reason: backup.ReasonAwaitsEncryption, Message: "no backups are taken until they can be encrypted",
-		Remedy: "solve what the condition Encrypted names, or remove spec.backup.encryption",
+		Severity: backup.SeverityFailing,
+		Reason:   backup.ReasonAwaitsEncryption,
+		Message:  "no backups are taken until they can be encrypted",
+		Remedy:   "solve what the condition Encrypted names, or remove spec.backup.encryption",
 	}
 }
 
@@ -80,7 +84,8 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	return e
 }
 
-// OwesFullWithTDE reports, from memory, whether the store may have a full backup of a database, and none from after TDE has encrypted it.
+// OwesFullWithTDE reports, from memory, whether the store may have a full backup of a database, and none
+// from after TDE has encrypted it.
 func (k *Scheduler) OwesFullWithTDE(database string) bool {
 	r := cmp.Or(k.published.Load(), &report{Summary: backup.Summary{Mode: backup.ModeManaged}})
 	i := slices.IndexFunc(r.databases, func(db databaseReport) bool { return db.name == database })
@@ -113,7 +118,10 @@ func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
 		}
 	}
 	return cmp.Or(err, error(&refusal{
-		reason: rules.ReasonBackupFailed, message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s", j, d.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
-		remedy: "if no other replica has it, create a new one: " + advice.For(d.Config.Namespace, d.Config.Name).RotateEncryption(),
+		reason: rules.ReasonBackupFailed,
+		message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s",
+			j, d.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
+		remedy: "if no other replica has it, create a new one: " +
+			advice.For(d.Config.Namespace, d.Config.Name).RotateEncryption(),
 	}))
 }

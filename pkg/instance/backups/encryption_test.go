@@ -69,10 +69,16 @@ func inSealedWorldWith(t *testing.T, s setup, scenario func(w *sealed)) {
 
 func (w *sealed) connect(n *node, k *Scheduler) {
 	saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
-		Epoch: func() int64 { return 0 }, ObjectOf: func(string) string { return "" }, Restores: func() (none ag.Restores) { return none },
+		Epoch:    func() int64 { return 0 },
+		ObjectOf: func(string) string { return "" },
+		Restores: func() (none ag.Restores) { return none },
 	})
 	s := &sealer{keys: keys.New(k.Server)}
-	s.Encryptor = encryption.New(k.Server, encryption.Deps{Certificates: s.keys.Names, OwesFull: k.OwesFullWithTDE, Joining: k.deps.Busy})
+	s.Encryptor = encryption.New(k.Server, encryption.Deps{
+		Certificates: s.keys.Names,
+		OwesFull:     k.OwesFullWithTDE,
+		Joining:      k.deps.Busy,
+	})
 	k.OnRound("NotSaved", "save", saver.Save)
 	k.SaveCertificate = saver.SaveCertificate
 	k.DeclaredTDE = s.Encrypted
@@ -99,7 +105,11 @@ func (w *sealed) tell(s *sealer) {
 	}
 	text, _ := json.Marshal(c)
 	_, invalid := config.Parse(text)
-	if err := cmp.Or(invalid, os.WriteFile(s.Options.ConfigFile+".new", text, 0o600), os.Rename(s.Options.ConfigFile+".new", s.Options.ConfigFile)); err != nil {
+	if err := cmp.Or(
+		invalid,
+		os.WriteFile(s.Options.ConfigFile+".new", text, 0o600),
+		os.Rename(s.Options.ConfigFile+".new", s.Options.ConfigFile),
+	); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -164,7 +174,9 @@ func (w *sealed) saved() []serverset.Certificate {
 }
 
 func (w *sealed) isSaved(thumbprint string) bool {
-	return slices.ContainsFunc(w.saved(), func(c serverset.Certificate) bool { return strings.EqualFold(c.Thumbprint, thumbprint) })
+	return slices.ContainsFunc(w.saved(), func(c serverset.Certificate) bool {
+		return strings.EqualFold(c.Thumbprint, thumbprint)
+	})
 }
 
 // copyCertificates gives a server those in the store.
@@ -204,7 +216,8 @@ func (w *sealed) refuseServerObjects() {
 	}})
 }
 
-// encryptedSince fails if a backup that began after a time lacks the certificate, in its manifest or in the server's history.
+// encryptedSince fails if a backup that began after a time lacks the certificate, in its manifest or in
+// the server's history.
 func (w *sealed) encryptedSince(since time.Time, thumbprint string, databases ...string) {
 	w.t.Helper()
 	for _, name := range databases {
@@ -214,8 +227,11 @@ func (w *sealed) encryptedSince(since time.Time, thumbprint string, databases ..
 		}
 		for _, s := range sets {
 			record, err := mssql.FirstRow(w.primary().try(tsql.BackupRecord(s.ID)))
-			if err != nil || s.Encryptor != strings.ToLower(thumbprint) || !strings.EqualFold(tsql.Binary(record.Bytes("EncryptorThumbprint")), "0x"+thumbprint) {
-				w.t.Errorf("the %s backup of %s at %s has the encryptor %q, want %s; %v", s.Kind, name, s.Start, s.Encryptor, thumbprint, err)
+			if err != nil ||
+				s.Encryptor != strings.ToLower(thumbprint) ||
+				!strings.EqualFold(tsql.Binary(record.Bytes("EncryptorThumbprint")), "0x"+thumbprint) {
+				w.t.Errorf("the %s backup of %s at %s has the encryptor %q, want %s; %v",
+					s.Kind, name, s.Start, s.Encryptor, thumbprint, err)
 			}
 		}
 	}
@@ -232,9 +248,12 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 				w.begin()
 				w.problem(time.Minute, backup.SeverityFailing, backup.ReasonAwaitsEncryption)
 				n.fill(9)
-				w.until("the log is discarded", 3*surveyEvery, func() bool { return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") == 1 })
+				w.until("the log is discarded", 3*surveyEvery, func() bool {
+					return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") == 1
+				})
 				for _, task := range []ag.BackupTask{{}, {Log: true}} {
-					if a := n.task(task); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "until they can be encrypted") {
+					if a := n.task(task); a.State != ag.TaskFailed ||
+						!strings.Contains(a.Error.Message, "until they can be encrypted") {
 						w.t.Errorf("a request gets %+v, %v", a, a.Error)
 					}
 				}
@@ -245,7 +264,10 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 					n.start()
 				}
 				time.Sleep(time.Minute)
-				if e := w.archive(); !e.Held || e.Certificate != "" || n.sent("FORMAT, CHECKSUM") > 0 || len(w.sets("orders"))+len(w.sets("master")) > 0 {
+				if e := w.archive(); !e.Held ||
+					e.Certificate != "" ||
+					n.sent("FORMAT, CHECKSUM") > 0 ||
+					len(w.sets("orders"))+len(w.sets("master")) > 0 {
 					w.t.Fatalf("%+v; the store has %q", e, w.store.Keys())
 				}
 				thumbprint := w.approve()
@@ -268,7 +290,9 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		moments := w.writeFor(time.Minute, "orders")[:1]
 		w.caughtUp(2 * time.Minute)
 		w.noProblem()
-		if found := n.prove(ag.ProofList, "").Testable; w.archive().Held || n.sent("ENCRYPTION (") > 0 || found[0].Encrypted {
+		if found := n.prove(ag.ProofList, "").Testable; w.archive().Held ||
+			n.sent("ENCRYPTION (") > 0 ||
+			found[0].Encrypted {
 			w.t.Fatalf("before the approval: %+v, %+v", w.archive(), found)
 		}
 
@@ -293,7 +317,9 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		w.declare(func(*ag.EncryptionPolicy) { w.policy.Encryptor = "" })
 		since = time.Now()
 		w.writeFor(2*time.Minute, "orders")
-		if slices.ContainsFunc(w.sets("orders"), func(s chain.Set) bool { return s.Start.After(since) && s.Encryptor == "" }) {
+		if slices.ContainsFunc(w.sets("orders"), func(s chain.Set) bool {
+			return s.Start.After(since) && s.Encryptor == ""
+		}) {
 			w.t.Error("a lost status has ended the encryption")
 		}
 	})
@@ -307,7 +333,8 @@ func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inSealedWorld(t, 0, func(w *sealed) {
 				n := w.primary()
-				n.sql(tsql.CreateMasterKey("Mast3r;Key"), "CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '2000-01-01T00:02:00'")
+				n.sql(tsql.CreateMasterKey("Mast3r;Key"),
+					"CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '2000-01-01T00:02:00'")
 				own := n.ask("SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = 'own'")
 				w.declared = ag.EncryptionPolicy{FromSecret: true, Brought: own, Certificate: own}
 				w.policy.Encrypt = true
@@ -338,13 +365,17 @@ func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
 				for range 2 {
 					claims := func() bool {
 						s := n.summary()
-						claimed := s.Archive == w.policy.Archive && s.Encryption.Saved == thumbprint && s.Encryption.Recipient == w.policy.Recipient
+						claimed := s.Archive == w.policy.Archive &&
+							s.Encryption.Saved == thumbprint &&
+							s.Encryption.Recipient == w.policy.Recipient
 						if claimed && !w.isSaved(thumbprint) {
 							w.t.Fatalf("the store and the key do not give the certificate: %+v", s.Encryption)
 						}
 						return claimed
 					}
-					w.until("the refusal is reported", 2*time.Minute, func() bool { return !claims() && strings.Contains(w.archive().Unsaved, "403") })
+					w.until("the refusal is reported", 2*time.Minute, func() bool {
+						return !claims() && strings.Contains(w.archive().Unsaved, "403")
+					})
 					w.store.SetFaults(storetest.Faults{})
 					w.until("it is saved", 2*time.Minute, claims)
 					w.refuseServerObjects()

@@ -30,19 +30,28 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 		w.store.ResetRequests()
 		w.create("late")
 		moments := w.writeFor(long.Pick(6*time.Minute, 6*time.Hour), "orders")
-		before := w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable), "orders cannot be restored to any time after", "start the store")
+		before := w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable),
+			"orders cannot be restored to any time after", "start the store")
 		n.start()
 		moments = append(moments, w.writeFor(time.Minute, "orders")...)
 		s := n.summary()
-		if s.Known || s.Until.After(away) || s.SpoolFiles < 6 || s.SpoolBytes == 0 || !s.NextTry.After(away) || before.Since.Sub(away) > time.Second {
+		if s.Known ||
+			s.Until.After(away) ||
+			s.SpoolFiles < 6 ||
+			s.SpoolBytes == 0 ||
+			!s.NextTry.After(away) ||
+			before.Since.Sub(away) > time.Second {
 			w.t.Fatalf("%+v", s)
 		}
 		w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable))
-		if n.metric("mssql_backup_restorable_timestamp_seconds", "late") != 0 || n.metric("mssql_backup_spool_bytes") <= 0 ||
-			n.metric("mssql_backup_failures_total", "Unreachable", "store") < 1 || n.metric("mssql_backup_tolerance_seconds") != 240 {
+		if n.metric("mssql_backup_restorable_timestamp_seconds", "late") != 0 ||
+			n.metric("mssql_backup_spool_bytes") <= 0 ||
+			n.metric("mssql_backup_failures_total", "Unreachable", "store") < 1 ||
+			n.metric("mssql_backup_tolerance_seconds") != 240 {
 			w.t.Error("the metrics do not show it")
 		}
-		if tries := w.store.Requests().Total(); tries > 12+int(time.Since(away)/rules.LongestPause) || n.sent("BACKUP DATABASE [late]") > 0 {
+		if tries := w.store.Requests().Total(); tries > 12+int(time.Since(away)/rules.LongestPause) ||
+			n.sent("BACKUP DATABASE [late]") > 0 {
 			w.t.Errorf("%d requests to a store that is away, or a data backup", tries)
 		}
 
@@ -104,7 +113,8 @@ func TestStore_ThatRefusesFromTheStart(t *testing.T) {
 		}
 		w.store.SetFaults(storetest.Faults{ReadOnly: true})
 		w.change(func() { w.credentials.For = w.policy.Store })
-		first := w.problem(5*time.Minute, backup.SeverityFailing, string(store.ReasonReadOnly), "make the store writable")
+		first := w.problem(5*time.Minute, backup.SeverityFailing, string(store.ReasonReadOnly),
+			"make the store writable")
 		time.Sleep(3 * time.Minute)
 		if again := w.problem(0, backup.SeverityFailing, string(store.ReasonReadOnly)); again != first {
 			w.t.Errorf("the problem has changed from %+v to %+v", first, again)
@@ -138,9 +148,12 @@ func TestUploads_ALargeOneHoldsUpNoLog(t *testing.T) {
 func TestLogBackup_WhoseEndIsNotPlain(t *testing.T) {
 	lose := func(error) error { return errLost }
 	for name, disturb := range map[string]func(w *world, n *node){
-		"no row in msdb":              func(_ *world, n *node) { n.fault("'nohistory', @on = 1") },
-		"connection lost":             func(_ *world, n *node) { n.once("BACKUP LOG", lose) },
-		"connection lost, and no row": func(_ *world, n *node) { n.fault("'nohistory', @on = 1"); n.once("BACKUP LOG", lose) },
+		"no row in msdb":  func(_ *world, n *node) { n.fault("'nohistory', @on = 1") },
+		"connection lost": func(_ *world, n *node) { n.once("BACKUP LOG", lose) },
+		"connection lost, and no row": func(_ *world, n *node) {
+			n.fault("'nohistory', @on = 1")
+			n.once("BACKUP LOG", lose)
+		},
 		"the manager dies after the statement": func(w *world, n *node) {
 			var dead atomic.Bool
 			n.after.Store(new(func(batch string, err error) error {
@@ -202,11 +215,16 @@ func (w *world) refuseManifests() {
 func TestFullBackup_WaitsForThatOfOtherSoftware(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		n := w.nodes[0]
-		n.once("BACKUP DATABASE [orders]", func(error) error { return &ag.Error{Kind: ag.ErrMsg, Number: 3013, All: []int32{3023, 3013}} })
+		n.once("BACKUP DATABASE [orders]", func(error) error {
+			return &ag.Error{Kind: ag.ErrMsg, Number: 3013, All: []int32{3023, 3013}}
+		})
 		w.create("orders")
 		w.begin()
 		time.Sleep(5 * time.Second)
-		if s := n.summary(); s.Waiting != 1 || len(s.Problems) > 0 || !s.Until.IsZero() || n.metric("mssql_backup_timestamp_seconds", "orders", "full") != 0 {
+		if s := n.summary(); s.Waiting != 1 ||
+			len(s.Problems) > 0 ||
+			!s.Until.IsZero() ||
+			n.metric("mssql_backup_timestamp_seconds", "orders", "full") != 0 {
 			w.t.Errorf("%+v", s)
 		}
 		w.caughtUp(2 * time.Minute)
@@ -219,7 +237,8 @@ func TestFullBackup_WithoutSpaceOrWithDamagedPages(t *testing.T) {
 		n.free.Store(1 << 30)
 		w.create("orders")
 		w.begin()
-		w.problem(5*time.Minute, backup.SeverityFailing, rules.ReasonNoSpace, "orders has no full backup", "needs about", "0B to spare", "kubectl mssql resize ag1")
+		w.problem(5*time.Minute, backup.SeverityFailing, rules.ReasonNoSpace, "orders has no full backup",
+			"needs about", "0B to spare", "kubectl mssql resize ag1")
 		n.free.Store(50 << 30)
 		w.caughtUp(rules.LongestPause)
 		n.fault("'damage', @database = 'orders', @on = 1")
@@ -228,7 +247,8 @@ func TestFullBackup_WithoutSpaceOrWithDamagedPages(t *testing.T) {
 		at := w.write("orders")
 		w.caughtUp(2 * time.Minute)
 		w.restorable("orders", at)
-		if left, _ := filepath.Glob(filepath.Join(n.dir, "spool/out/*/*")); len(left) > 0 || n.metric("mssql_backup_failures_total", rules.ReasonDamagedPages, "full") < 1 {
+		if left, _ := filepath.Glob(filepath.Join(n.dir, "spool/out/*/*")); len(left) > 0 ||
+			n.metric("mssql_backup_failures_total", rules.ReasonDamagedPages, "full") < 1 {
 			w.t.Errorf("in the spool: %s", left)
 		}
 	})
@@ -243,7 +263,9 @@ func TestBackups_GiveWay(t *testing.T) {
 	view := func(f func(*local.View)) func(*world) { return func(w *world) { w.primary().server.View.Update(f) } }
 	for name, trouble := range map[string]func(*world){
 		"a switchover": func(w *world) {
-			w.change(func() { w.record.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting} })
+			w.change(func() {
+				w.record.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting}
+			})
 		},
 		"SIGTERM": view(func(v *local.View) { v.Phase = local.PhaseHandover }),
 	} {
@@ -255,7 +277,9 @@ func TestBackups_GiveWay(t *testing.T) {
 				w.write("a", "b", "c", "d", "orders")
 				n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 				time.Sleep(time.Minute)
-				if logs, data := n.running("LOG"), n.running("DATABASE"); logs != "4" || data != "1" || n.summary().Running == nil {
+				if logs, data := n.running("LOG"), n.running("DATABASE"); logs != "4" ||
+					data != "1" ||
+					n.summary().Running == nil {
 					w.t.Fatalf("%s log and %s data backups run", logs, data)
 				}
 				trouble(w)
@@ -333,10 +357,24 @@ func TestFailover_WhosePredecessorIsUnproven(t *testing.T) {
 		forced   bool
 		previous int64
 	}{
-		"a grant in between":    {setup: setup{replicas: 2}, epochs: 2, forced: false, previous: 2},
-		"forced":                {setup: setup{replicas: 2, engine: engine.Config{Readings: engine.Readings{ForkNeedsDataBackup: true}}}, epochs: 1, forced: true, previous: 1},
-		"logs that only touch":  {setup: setup{replicas: 2, noted: unnoted}, epochs: 1, forced: false, previous: 1},
-		"recovery_lsn is stale": {setup: setup{replicas: 2, noted: unnoted, engine: engine.Config{Readings: engine.Readings{RecoveryLSNBehind: true}}}, epochs: 1, forced: false, previous: 1},
+		"a grant in between": {setup: setup{replicas: 2}, epochs: 2, forced: false, previous: 2},
+		"forced": {
+			setup:    setup{replicas: 2, engine: engine.Config{Readings: engine.Readings{ForkNeedsDataBackup: true}}},
+			epochs:   1,
+			forced:   true,
+			previous: 1,
+		},
+		"logs that only touch": {setup: setup{replicas: 2, noted: unnoted}, epochs: 1, forced: false, previous: 1},
+		"recovery_lsn is stale": {
+			setup: setup{
+				replicas: 2,
+				noted:    unnoted,
+				engine:   engine.Config{Readings: engine.Readings{RecoveryLSNBehind: true}},
+			},
+			epochs:   1,
+			forced:   false,
+			previous: 1,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, c.setup, func(w *world) {

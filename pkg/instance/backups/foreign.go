@@ -23,7 +23,8 @@ const (
 	foreignEvery = 15 * time.Minute
 	// peerTimeout limits one request to another instance manager, which queries its server.
 	peerTimeout = 4 * time.Second
-	// mostDetails is how many entries of an answer name login and file, so that its size stays within the protocol's limit.
+	// mostDetails is how many entries of an answer name login and file, so that its size stays within the
+	// protocol's limit.
 	mostDetails = 50
 )
 
@@ -50,8 +51,11 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 		backups, err := rows(ctx, c, tsql.ForeignBackups(local.ManagerLogin))
 		for i, row := range backups {
 			f := managerapi.ForeignBackups{
-				DatabaseIdentity: identity(row), Log: row.Text("type") == "L", Count: int(row.Int("backups")),
-				OldestSeconds: max(0, row.Int("oldest")), NewestSeconds: max(0, row.Int("newest")),
+				DatabaseIdentity: identity(row),
+				Log:              row.Text("type") == "L",
+				Count:            int(row.Int("backups")),
+				OldestSeconds:    max(0, row.Int("oldest")),
+				NewestSeconds:    max(0, row.Int("newest")),
 			}
 			if i < mostDetails {
 				f.Login, f.File = row.Text("user_name"), row.Text("device")
@@ -86,7 +90,8 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 	return answers, silent, own
 }
 
-// knowsForeign reports whether the knowledge about other software's backups is new enough for a backup (B7), and asks if it is not.
+// knowsForeign reports whether the knowledge about other software's backups is new enough for a backup
+// (B7), and asks if it is not.
 func (d *duty) knowsForeign(db *database, kind chain.Kind) bool {
 	known := d.foreignSeen >= d.seen || (!db.Surprised() && d.foreignSeen > 0)
 	if kind != chain.Log {
@@ -108,7 +113,8 @@ func (d *duty) readForeign() {
 	d.start(&d.foreign, foreignEvery, 3*statementTimeout, func(ctx context.Context) func() {
 		answers, _, err := d.askReplicas(ctx, as.primary)
 		return func() {
-			d.trouble("HistoryUnreadable", backup.SeverityNote, "cannot check msdb for the backups of other software", "", err)
+			d.trouble("HistoryUnreadable", backup.SeverityNote, "cannot check msdb for the backups of other software",
+				"", err)
 			for _, old := range d.replicas {
 				if !slices.ContainsFunc(answers, func(a replicaFacts) bool { return a.replica == old.replica }) {
 					answers = append(answers, old)
@@ -139,7 +145,12 @@ func (d *duty) enterForeign() {
 			}
 			ago := func(seconds int64) time.Time { return r.at.Add(-time.Duration(seconds) * time.Second) }
 			db.Foreign.Add(kind, rules.Series{
-				Count: f.Count, Oldest: ago(f.OldestSeconds), Newest: ago(f.NewestSeconds), Login: f.Login, File: f.File, Replica: r.replica,
+				Count:   f.Count,
+				Oldest:  ago(f.OldestSeconds),
+				Newest:  ago(f.NewestSeconds),
+				Login:   f.Login,
+				File:    f.File,
+				Replica: r.replica,
 			})
 		}
 	}

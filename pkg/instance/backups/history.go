@@ -35,7 +35,8 @@ func (d *duty) deleteHistory() {
 			if err != nil {
 				d.history.next = d.mono() + afterStart
 			}
-			d.trouble("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb", "check that msdb has space, and that no session blocks it", err)
+			d.trouble("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb",
+				"check that msdb has space, and that no session blocks it", err)
 		}
 	})
 }

@@ -304,7 +304,9 @@ func resultOf(set tsql.ResultSet) (r mssql.Result) {
 			case v.IsNull():
 			case v.Type().ID == sqltypes.Bit:
 				values[i] = v.Bool()
-			case slices.Contains([]sqltypes.ID{sqltypes.TinyInt, sqltypes.SmallInt, sqltypes.Int, sqltypes.BigInt}, v.Type().ID):
+			case slices.Contains([]sqltypes.ID{
+				sqltypes.TinyInt, sqltypes.SmallInt, sqltypes.Int, sqltypes.BigInt,
+			}, v.Type().ID):
 				values[i] = v.Int64()
 			case v.Type().ID == sqltypes.VarBinary || v.Type().ID == sqltypes.Binary:
 				values[i] = v.Bytes()

@@ -37,7 +37,8 @@ type job struct {
 	// set is the manifest as far as it is known before the statement.
 	set   chain.Set
 	epoch int64
-	// keyed is true if the database may have got an encryption key since the survey. certificate names the one for the backup.
+	// keyed is true if the database may have got an encryption key since the survey. certificate names
+	// the one for the backup.
 	keyed       bool
 	certificate string
 	budget
@@ -77,10 +78,14 @@ func (d *duty) plan() {
 	rules.Order(d.wantedData, s.Free)
 }
 
-// disturbsCopies reports whether a scheduled backup must wait for the secondaries that restore its database. After a newer data
-// backup they would start again, and a log backup in the group takes log that one still needs to join (1478).
+// disturbsCopies reports whether a scheduled backup must wait for the secondaries that restore its
+// database. After a newer data backup they would start again, and a log backup in the group takes log
+// that one still needs to join (1478).
 func (d *duty) disturbsCopies(c rules.Choice) bool {
-	return c.Why == rules.Scheduled && (c.Kind == chain.Log) == c.Database.Grouped && d.Copying != nil && d.Copying(c.Database.Name)
+	return c.Why == rules.Scheduled &&
+		(c.Kind == chain.Log) == c.Database.Grouped &&
+		d.Copying != nil &&
+		d.Copying(c.Database.Name)
 }
 
 func (d *duty) noteUnderway() {
@@ -127,14 +132,24 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	isLog := c.Kind == chain.Log
 	certificate, held := d.encryptor()
 	switch {
-	case db == nil || &db.Database != c.Database, !d.mayBegin(c.Kind, db.Grouped), held && (!isLog || r != nil || !db.NeedsNoLog()):
+	case db == nil || &db.Database != c.Database,
+		!d.mayBegin(c.Kind, db.Grouped),
+		held && (!isLog || r != nil || !db.NeedsNoLog()):
 		return false
 	case d.managed() && db.Grouped && d.term.Epoch != d.standing.office.Epoch:
 		return false
 	case isLog && db.logFrom == running, !isLog && db.dataFrom == running, !d.knowsForeign(db, c.Kind):
 		return false
 	}
-	j := &job{Choice: c, db: db, facts: db.Facts, epoch: d.standing.office.Epoch, request: r, began: d.mono(), set: d.draft(db, c)}
+	j := &job{
+		Choice:  c,
+		db:      db,
+		facts:   db.Facts,
+		epoch:   d.standing.office.Epoch,
+		request: r,
+		began:   d.mono(),
+		set:     d.draft(db, c),
+	}
 	j.set.Encryptor, j.keyed = certificate, d.newestCertificate() != ""
 	if d.Omit.Has("quiet") {
 		j.facts.Quiet = chain.Quiet{}
@@ -149,8 +164,10 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	} else {
 		db.dataFrom = running
 		limit = longestData
-		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled), rules.Reserve(d.space.Of(v1alpha1.VolumeBackup).Total, d.active)
-		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why", c.Why.String())
+		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled),
+			rules.Reserve(d.space.Of(v1alpha1.VolumeBackup).Total, d.active)
+		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
+			c.Why.String())
 	}
 	var statement context.Context
 	statement, j.cancel = context.WithCancelCause(d.ctx)
@@ -176,8 +193,17 @@ const running = math.MaxInt
 // draft returns what is known of a manifest before the statement.
 func (d *duty) draft(db *database, c rules.Choice) chain.Set {
 	s := chain.Set{
-		ID: d.newID(), Kind: c.Kind, Database: db.Name, Family: db.Family, Server: d.serverOf(db), CopyOnly: c.CopyOnly, Zone: d.policy.Zone,
-		Replica: d.Identity.Pod, Run: d.Run.Nonce, DatabaseBytes: db.DataBytes + db.Log.Size, LogBytes: db.Log.Size,
+		ID:            d.newID(),
+		Kind:          c.Kind,
+		Database:      db.Name,
+		Family:        db.Family,
+		Server:        d.serverOf(db),
+		CopyOnly:      c.CopyOnly,
+		Zone:          d.policy.Zone,
+		Replica:       d.Identity.Pod,
+		Run:           d.Run.Nonce,
+		DatabaseBytes: db.DataBytes + db.Log.Size,
+		LogBytes:      db.Log.Size,
 	}
 	if db.Grouped {
 		inTerm(&s, d.term)
@@ -245,10 +271,12 @@ func (d *duty) ended(j *job, e *entry, err error) {
 	default:
 		r := d.explain(j, err)
 		// Msg 3202 can also mean a failing disk, so it raises the estimate only up to the size of the database.
-		if j.took.Takes > 0 || (j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
+		if j.took.Takes > 0 ||
+			(j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
 			j.db.GaveWay(j.Kind, j.expected, j.took)
 		}
-		if r.reason != rules.ReasonCanceled || (j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
+		if r.reason != rules.ReasonCanceled ||
+			(j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
 			failure.Record(d.now(), r.reason, r.message, r.remedy)
 		}
 		d.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()

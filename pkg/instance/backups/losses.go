@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// checkEvery is the pause between two checks of the files of a database's newest chain. It leaves three of 15 minutes for the work.
+// checkEvery is the pause between two checks of the files of a database's newest chain. It leaves three
+// of 15 minutes for the work.
 const checkEvery = 12 * time.Minute
 
 // losses is the watch over the files of one database in the store.
@@ -27,7 +28,8 @@ type losses struct {
 	loss error
 }
 
-// checkFiles has the tail read again unless the store still has its chain. A failure of the store shows in that reading.
+// checkFiles has the tail read again unless the store still has its chain. A failure of the store shows
+// in that reading.
 func (d *duty) checkFiles(db *database) {
 	a := d.archive
 	census := db.tail.Census
@@ -55,7 +57,9 @@ func (k *Scheduler) Recheck() {
 // recheck has the database of a key read again now. damage is the failure to download that object, or nil.
 func (d *duty) recheck(key string, damage error) {
 	folder := d.archive.FolderOf(key)
-	i := slices.IndexFunc(d.databases, func(db *database) bool { return folder != "" && d.inArchive(db).Folder() == folder })
+	i := slices.IndexFunc(d.databases, func(db *database) bool {
+		return folder != "" && d.inArchive(db).Folder() == folder
+	})
 	if i < 0 {
 		return
 	}
@@ -67,8 +71,8 @@ func (d *duty) recheck(key string, damage error) {
 	}
 }
 
-// compare looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole was closed
-// less than an hour ago.
+// compare looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole
+// was closed less than an hour ago.
 func (d *duty) compare(db *database, tail *archive.CheckedTail) {
 	switch old := db.tail; {
 	case d.Omit.Has("file checks"):
@@ -95,17 +99,26 @@ func (d *duty) compare(db *database, tail *archive.CheckedTail) {
 func (d *duty) noteLost(lost error) {
 	d.timeline.lose()
 	d.trouble("ObjectsLost", backup.SeverityNote, "the archive has holes",
-		"check the bucket for a rule that deletes or archives objects; "+advice.For(d.Config.Namespace, d.Config.Name).ListBackups()+" shows what can be restored", lost)
+		"check the bucket for a rule that deletes or archives objects; "+
+			advice.For(d.Config.Namespace, d.Config.Name).ListBackups()+" shows what can be restored", lost)
 }
 
 // lossProblems has one for each database that has had no data backup since a loss.
 func (d *duty) lossProblems() (problems []backup.Problem) {
 	for _, db := range d.databases {
-		if h := db.History; db.loss != nil && db.skipped == "" && !db.System && h.Full.Start.Before(db.Lost) && h.Differential.Start.Before(db.Lost) {
+		if h := db.History; db.loss != nil &&
+			db.skipped == "" &&
+			!db.System &&
+			h.Full.Start.Before(db.Lost) &&
+			h.Differential.Start.Before(db.Lost) {
 			problems = append(problems, backup.Problem{
-				Severity: backup.SeverityFailing, Reason: "BackupLost", Database: db.Name, Since: db.Lost,
-				Message: "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
-				Remedy:  cmp.Or(db.DataFailure.Remedy, "wait for the new backup, or take one: "+advice.For(d.Config.Namespace, d.Config.Name).BackUp()),
+				Severity: backup.SeverityFailing,
+				Reason:   "BackupLost",
+				Database: db.Name,
+				Since:    db.Lost,
+				Message:  "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
+				Remedy: cmp.Or(db.DataFailure.Remedy,
+					"wait for the new backup, or take one: "+advice.For(d.Config.Namespace, d.Config.Name).BackUp()),
 			})
 		}
 	}

@@ -195,7 +195,8 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 				time.Sleep(32 * time.Minute)
 				w.store.ResetRequests()
 				w.writeFor(time.Hour, names...)
-				// A log backup takes five requests, and the search for another writer one and two for each database, also the system's.
+				// A log backup takes five requests, and the search for another writer one and two for
+				// each database, also the system's.
 				r := w.store.Requests()
 				n := len(names)
 				others := 1 + 2*(n+3)
@@ -212,7 +213,11 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 
 func TestStore_LostAnswersOfAnImmutableStoreAreHarmless(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
-		faults := storetest.Faults{RefuseOverwrites: true, Unordered: true, LoseAnswer: func(op storetest.Op, _ string) bool { return op != storetest.OpDelete }}
+		faults := storetest.Faults{
+			RefuseOverwrites: true,
+			Unordered:        true,
+			LoseAnswer:       func(op storetest.Op, _ string) bool { return op != storetest.OpDelete },
+		}
 		n := w.ready("orders")
 		var failed atomic.Bool
 		faults.Before = func(op storetest.Op, _ string) error {

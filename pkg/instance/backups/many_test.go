@@ -22,7 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// setsPerDay is what 800 databases with a log backup every 20 minutes add to msdb, and keptSets what the cleanup leaves of that.
+// setsPerDay is what 800 databases with a log backup every 20 minutes add to msdb, and keptSets what the
+// cleanup leaves of that.
 const (
 	setsPerDay = 800 * 72
 	keptSets   = 36 * setsPerDay
@@ -60,8 +61,10 @@ func TestHistory_IsDeleted(t *testing.T) {
 		known     ag.BackupHistory
 		deleteOne time.Duration
 	}{
-		"while it cannot be searched":     {known: ag.BackupHistory{Problem: "timeout"}},
-		"after an old full backup":        {known: ag.BackupHistory{Full: []ag.FullBackup{{At: time.Date(1999, 1, 1, 0, 0, 0, 0, time.UTC)}}}},
+		"while it cannot be searched": {known: ag.BackupHistory{Problem: "timeout"}},
+		"after an old full backup": {
+			known: ag.BackupHistory{Full: []ag.FullBackup{{At: time.Date(1999, 1, 1, 0, 0, 0, 0, time.UTC)}}},
+		},
 		"if that takes more than an hour": {deleteOne: 100 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +103,9 @@ func TestHistory_ALargeOneIsReadLessOften(t *testing.T) {
 		n.declareHistory(365 * daily)
 		defer n.readHistory()()
 		time.Sleep(3 * time.Minute)
-		if h, readings := n.server.View.Snapshot().Backups, n.sent("MAX(b.backup_finish_date)"); h == nil || h.Problem != "" || readings != 1 {
+		if h, readings := n.server.View.Snapshot().Backups, n.sent("MAX(b.backup_finish_date)"); h == nil ||
+			h.Problem != "" ||
+			readings != 1 {
 			w.t.Errorf("%+v after %d readings", h, readings)
 		}
 	})
@@ -171,14 +176,16 @@ func TestSmallDatabases_DoNotWaitForALargeOne(t *testing.T) {
 				n := w.primary()
 				n.free.Store(free)
 				for _, name := range []string{"ledger", "ledger2"} {
-					n.sql(fmt.Sprintf("CREATE DATABASE %s ON (NAME = %[1]s, FILENAME = '/var/opt/mssql/data/%[1]s.mdf', SIZE = 20 GB)", name))
+					n.sql(fmt.Sprintf("CREATE DATABASE %s ON (NAME = %[1]s, "+
+						"FILENAME = '/var/opt/mssql/data/%[1]s.mdf', SIZE = 20 GB)", name))
 				}
 				w.begin()
 				time.Sleep(time.Minute)
 				w.create("orders")
 				time.Sleep(2 * time.Minute)
 				w.wantData("orders", want)
-				if running, begun := n.running("DATABASE"), n.sent("BACKUP DATABASE [ledger"); running != "1" || begun != 1 {
+				if running, begun := n.running("DATABASE"), n.sent("BACKUP DATABASE [ledger"); running != "1" ||
+					begun != 1 {
 					w.t.Errorf("%s backups run, and %d large ones have begun", running, begun)
 				}
 			})
@@ -186,7 +193,8 @@ func TestSmallDatabases_DoNotWaitForALargeOne(t *testing.T) {
 	}
 }
 
-// 800 databases change all the time, on a server whose msdb has the backups of a year. Package archive has the listings of that year.
+// 800 databases change all the time, on a server whose msdb has the backups of a year. Package archive
+// has the listings of that year.
 func TestWorkload_ManyBusyDatabases(t *testing.T) {
 	long.Only(t, "it takes 6,000 backups")
 	inWorld(t, costlyHistory(time.Millisecond), func(w *world) {
@@ -213,7 +221,8 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 		}
 		after := n.historySets()
 		s := n.summary()
-		t.Logf("the newest log backup was at most %s old; msdb went from %d to %d sets in %d calls; %d log backups; store: %+v",
+		t.Logf("the newest log backup was at most %s old; msdb went from %d to %d sets in %d calls; "+
+			"%d log backups; store: %+v",
 			oldest, before, after, n.sent("sp_delete_backuphistory"), n.sent("BACKUP LOG"), w.store.Requests())
 		if oldest > 22*time.Minute || s.Databases != len(names) || s.Waiting > 0 || len(s.Problems) != 1 {
 			w.t.Errorf("want an age of at most 22 minutes, and only the note on the interval: %+v", s)

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
-// The live heap is measured during every twentieth request to the store, while the scheduler starts, lists the timeline and
-// applies the retention.
+// The live heap is measured during every twentieth request to the store, while the scheduler starts, lists the timeline
+// and applies the retention.
 func TestMemory_DoesNotGrowWithTheArchive(t *testing.T) {
 	if os.Getenv("KUBECTL_MSSQL_BENCH_BACKUP") != "1" {
 		t.Skip("it must run alone: make bench-backup")
@@ -50,7 +50,8 @@ func TestMemory_DoesNotGrowWithTheArchive(t *testing.T) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		w.t.Logf("the live heap has grown by %.1f MiB at most, during %d requests", float64(peak-before)/(1<<20), requests)
+		w.t.Logf("the live heap has grown by %.1f MiB at most, during %d requests",
+			float64(peak-before)/(1<<20), requests)
 		// The collector lets the heap grow to twice what is live.
 		if 2*(peak-before) > 10<<20 {
 			w.t.Error("that can take more than 10 MiB")

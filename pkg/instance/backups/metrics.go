@@ -11,7 +11,8 @@ import (
 
 func newFailures() *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "mssql_backup_failures_total", Help: "Backups and requests to the backup store that failed, by type and reason.",
+		Name: "mssql_backup_failures_total",
+		Help: "Backups and requests to the backup store that failed, by type and reason.",
 	}, []string{"type", "reason"})
 }
 
@@ -21,12 +22,17 @@ func (k *Scheduler) Collectors() []prometheus.Collector {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
 	return []prometheus.Collector{k.failures, &collector{
-		published:  &k.published,
-		newest:     desc("mssql_backup_timestamp_seconds", "When the newest backup in the store finished, as a Unix time; 0 if there is none.", "database", "type"),
-		restorable: desc("mssql_backup_restorable_timestamp_seconds", "Up to when nothing is missing in the store, as a Unix time; 0 if the database cannot be restored.", "database"),
-		tolerance:  desc("mssql_backup_tolerance_seconds", "How old a change that is not in the store may be before backups count as failing."),
-		spool:      desc("mssql_backup_spool_bytes", "Backups on this server's volume that are not in the store yet."),
-		untilFull:  desc("mssql_log_until_full_seconds", "Time until the transaction log is full at its recent rate; absent if it does not grow.", "database"),
+		published: &k.published,
+		newest: desc("mssql_backup_timestamp_seconds",
+			"When the newest backup in the store finished, as a Unix time; 0 if there is none.", "database", "type"),
+		restorable: desc("mssql_backup_restorable_timestamp_seconds",
+			"Up to when nothing is missing in the store, as a Unix time; 0 if the database cannot be restored.",
+			"database"),
+		tolerance: desc("mssql_backup_tolerance_seconds",
+			"How old a change that is not in the store may be before backups count as failing."),
+		spool: desc("mssql_backup_spool_bytes", "Backups on this server's volume that are not in the store yet."),
+		untilFull: desc("mssql_log_until_full_seconds",
+			"Time until the transaction log is full at its recent rate; absent if it does not grow.", "database"),
 	}}
 }
 
@@ -50,7 +56,8 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	emit := func(d *prometheus.Desc, x float64, labels ...string) {
-		if m, err := prometheus.NewConstMetric(d, prometheus.GaugeValue, x, labels...); err == nil { // a name can be invalid UTF-8
+		// a name can be invalid UTF-8
+		if m, err := prometheus.NewConstMetric(d, prometheus.GaugeValue, x, labels...); err == nil {
 			ch <- m
 		}
 	}

@@ -24,7 +24,9 @@ import (
 func (n *node) fill(mib int) {
 	n.w.t.Helper()
 	n.sql("USE orders; IF OBJECT_ID(N'big') IS NULL CREATE TABLE big (v varchar(max))")
-	n.sql(slices.Repeat([]string{"INSERT INTO orders.dbo.big VALUES (REPLICATE(CONVERT(varchar(max), 'x'), 1048576))"}, mib)...)
+	n.sql(slices.Repeat([]string{
+		"INSERT INTO orders.dbo.big VALUES (REPLICATE(CONVERT(varchar(max), 'x'), 1048576))",
+	}, mib)...)
 }
 
 // limitLog keeps the transaction log of orders from growing. The simulated file has 8 MiB more than is used.
@@ -47,13 +49,17 @@ func TestExternal_WatchesForALogThatNoSoftwareBacksUp(t *testing.T) {
 		}
 		n.fill(1)
 		p := w.problem(watchEvery+policyEvery, backup.SeverityMissing, rules.ReasonLogNotBackedUp, "orders")
-		if p.LogPercent == 0 || !p.LogFullAt.After(time.Now()) || n.metric("mssql_log_until_full_seconds", "orders") <= 0 {
+		if p.LogPercent == 0 ||
+			!p.LogFullAt.After(time.Now()) ||
+			n.metric("mssql_log_until_full_seconds", "orders") <= 0 {
 			w.t.Errorf("%+v", p)
 		}
 		w.theirLog(n)
 		time.Sleep(watchEvery + policyEvery)
 		w.noProblem()
-		if _, err := os.Stat(filepath.Join(n.dir, "spool")); err == nil || w.store.Requests().Total() > 0 || n.task(ag.BackupTask{}).State != ag.TaskFailed {
+		if _, err := os.Stat(filepath.Join(n.dir, "spool")); err == nil ||
+			w.store.Requests().Total() > 0 ||
+			n.task(ag.BackupTask{}).State != ag.TaskFailed {
 			w.t.Error("the spool or the store was used")
 		}
 	})
@@ -72,7 +78,8 @@ func TestDiscardLog_AboveHalfOfTheLog(t *testing.T) {
 		}
 		n.fill(9)
 		time.Sleep(3 * surveyEvery)
-		if discarded := n.sent("BACKUP LOG [orders] TO DISK = N'NUL'"); discarded != 1 || w.store.Requests().Total() > 0 {
+		if discarded := n.sent("BACKUP LOG [orders] TO DISK = N'NUL'"); discarded != 1 ||
+			w.store.Requests().Total() > 0 {
 			w.t.Errorf("it was discarded %d times", discarded)
 		}
 		w.noProblem()
@@ -95,7 +102,9 @@ func TestDiscardLog_BesideADatabaseThatItsSingleUserHolds(t *testing.T) {
 		}
 		w.begin()
 		n.fill(9)
-		w.until("the log is discarded", 3*surveyEvery, func() bool { return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") > 0 })
+		w.until("the log is discarded", 3*surveyEvery, func() bool {
+			return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") > 0
+		})
 	})
 }
 
@@ -178,14 +187,29 @@ func TestRetention_NeedsProof(t *testing.T) {
 		omit            []string
 	}{
 		"none": {doubt: func(*world) {}, orders: "F", dropped: "", omit: nil},
-		"without B10": {doubt: func(w *world) {
-			w.change(func() {
-				w.failsafe = true
-				w.nodes[1].Scheduler = nil
-			})
-		}, orders: "F", dropped: "", omit: []string{"B10"}},
-		"on failsafe":      {doubt: func(w *world) { w.change(func() { w.failsafe = true }) }, orders: "FF", dropped: "F", omit: nil},
-		"a silent replica": {doubt: func(w *world) { w.change(func() { w.nodes[1].Scheduler = nil }) }, orders: "F", dropped: "F", omit: nil},
+		"without B10": {
+			doubt: func(w *world) {
+				w.change(func() {
+					w.failsafe = true
+					w.nodes[1].Scheduler = nil
+				})
+			},
+			orders:  "F",
+			dropped: "",
+			omit:    []string{"B10"},
+		},
+		"on failsafe": {
+			doubt:   func(w *world) { w.change(func() { w.failsafe = true }) },
+			orders:  "FF",
+			dropped: "F",
+			omit:    nil,
+		},
+		"a silent replica": {
+			doubt:   func(w *world) { w.change(func() { w.nodes[1].Scheduler = nil }) },
+			orders:  "F",
+			dropped: "F",
+			omit:    nil,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			// A group is costly in virtual time, so the test writes the old backups itself.
@@ -193,7 +217,8 @@ func TestRetention_NeedsProof(t *testing.T) {
 				w.policy.RetentionDays = 2
 				w.policy.LogIntervalSeconds = 3600
 				w.create("orders")
-				family := w.primary().ask("SELECT CONVERT(nvarchar(36), family_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID(N'orders')")
+				family := w.primary().ask("SELECT CONVERT(nvarchar(36), " +
+					"family_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID(N'orders')")
 				w.oldFull("orders", family, 20)
 				w.oldFull("orders", family, 10)
 				w.oldFull("dropped", "6F9619FF-8B86-D011-B42D-00C04FC964FF", 20)
@@ -211,8 +236,18 @@ func TestRetention_NeedsProof(t *testing.T) {
 func (w *world) oldFull(database, family string, daysAgo int) {
 	at := time.Now().AddDate(0, 0, -daysAgo)
 	w.put(chain.Set{
-		ID: fmt.Sprint("old", daysAgo), Kind: chain.Full, Database: database, Family: family, SetGUID: fmt.Sprint(daysAgo), FirstFork: "f", LastFork: "f",
-		LastLSN: chain.NewLSN(1, uint32(100-daysAgo), 1), Start: at, End: at, Finish: at, RecoveryModel: chain.Simple,
+		ID:            fmt.Sprint("old", daysAgo),
+		Kind:          chain.Full,
+		Database:      database,
+		Family:        family,
+		SetGUID:       fmt.Sprint(daysAgo),
+		FirstFork:     "f",
+		LastFork:      "f",
+		LastLSN:       chain.NewLSN(1, uint32(100-daysAgo), 1),
+		Start:         at,
+		End:           at,
+		Finish:        at,
+		RecoveryModel: chain.Simple,
 	})
 }
 

@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// askNamed takes the backups of a request and names them, or releases a name. The store sets the deadlines of its calls.
+// askNamed takes the backups of a request and names them, or releases a name. The store sets the
+// deadlines of its calls.
 func (k *Scheduler) askNamed(ctx context.Context, r *request, t ag.NamedBackupTask) error {
 	k.timeline.mu.Lock()
 	a := k.timeline.archive

@@ -13,7 +13,9 @@ import (
 )
 
 func named(request string) ag.BackupTask {
-	return ag.BackupTask{Named: &ag.NamedBackupTask{Name: "old", Request: request, KeepUntil: time.Now().AddDate(1, 0, 0)}}
+	return ag.BackupTask{
+		Named: &ag.NamedBackupTask{Name: "old", Request: request, KeepUntil: time.Now().AddDate(1, 0, 0)},
+	}
 }
 
 func (w *world) ends(a ag.TaskAnswer, failure string) {
@@ -65,8 +67,10 @@ func TestNamed_AWrongRequestIsRefused(t *testing.T) {
 		n := w.ready("orders")
 		w.ends(n.task(named("r1")), "")
 		for i, b := range []ag.BackupTask{
-			named("r2"), {Named: &ag.NamedBackupTask{Name: "nope", Release: true}},
-			{Database: "nope", Named: &ag.NamedBackupTask{Name: "new"}}, {Database: "nope"},
+			named("r2"),
+			{Named: &ag.NamedBackupTask{Name: "nope", Release: true}},
+			{Database: "nope", Named: &ag.NamedBackupTask{Name: "new"}},
+			{Database: "nope"},
 		} {
 			if e := n.task(b).Error; e == nil || (e.Kind == ag.ErrGuard) != (b.Named != nil) {
 				w.t.Errorf("%d: %#v", i, e)

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// outFolder has a folder for each archive, so that the backups of one never reach another. There, a backup is a file ID.bak or
-// ID.trn beside its manifest ID.json, and a term is a file EPOCH.term.
+// outFolder has a folder for each archive, so that the backups of one never reach another. There, a backup is a file
+// ID.bak or ID.trn beside its manifest ID.json, and a term is a file EPOCH.term.
 const (
 	outFolder      = "out"
 	manifestSuffix = ".json"
@@ -134,8 +134,10 @@ func (d *duty) scanIfDue() {
 			left, err = d.readSpool()
 		}
 		return func() {
-			d.trouble("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool", "check the volume of "+d.Identity.Pod, err)
-			d.trouble(reasonOtherArchive, backup.SeverityNote, d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
+			d.trouble("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
+				"check the volume of "+d.Identity.Pod, err)
+			d.trouble(reasonOtherArchive, backup.SeverityNote,
+				d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
 				"copy them elsewhere if you need them, then delete that folder", others)
 			if err == nil && !d.scanned {
 				d.scanned = true
@@ -157,7 +159,9 @@ func (d *duty) otherArchives() (found, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if slices.ContainsFunc(files, func(f spool.File) bool { return strings.HasSuffix(f.Name, manifestSuffix) }) {
+			if slices.ContainsFunc(files, func(f spool.File) bool {
+				return strings.HasSuffix(f.Name, manifestSuffix)
+			}) {
 				return errors.New(d.site.Disk.Path(name)), nil
 			}
 		}
@@ -211,8 +215,8 @@ func (d *duty) readSpool() (left outbox, err error) {
 	return left, err
 }
 
-// unfinishedLogFor is how long a log backup of unknown outcome stays in the spool. SQL Server can still be writing it, and it can be
-// the only copy of its log.
+// unfinishedLogFor is how long a log backup of unknown outcome stays in the spool. SQL Server can still be writing it,
+// and it can be the only copy of its log.
 const unfinishedLogFor = 24 * time.Hour
 
 // recoverEntries finds out what became of a backup whose end was not seen.
@@ -231,7 +235,8 @@ func (d *duty) recoverEntries() {
 	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
 		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
 		age := now.Sub(result.set.Start)
-		lost := errors.Is(err, errUnfinished) && (!isLog || age > unfinishedLogFor || (age > rules.HolePatience && has(err, msgCannotOpen)))
+		lost := errors.Is(err, errUnfinished) &&
+			(!isLog || age > unfinishedLogFor || (age > rules.HolePatience && has(err, msgCannotOpen)))
 		if lost {
 			d.remove(result.set)
 		}

@@ -102,8 +102,14 @@ func (d *duty) enterTail(db *database) {
 	t := db.tail
 	db.LacksProvenFull = d.lacksProvenFull(db)
 	db.SetHistory(rules.History{
-		From: t.From, Until: t.Until(), Full: rules.MarkOf(t.Full), Differential: rules.MarkOf(t.Differential), Log: rules.MarkOf(t.Log),
-		HasBase: t.HasBase, Hole: t.Hole(), Span: rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},
+		From:         t.From,
+		Until:        t.Until(),
+		Full:         rules.MarkOf(t.Full),
+		Differential: rules.MarkOf(t.Differential),
+		Log:          rules.MarkOf(t.Log),
+		HasBase:      t.HasBase,
+		Hole:         t.Hole(),
+		Span:         rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},
 	}, d.now())
 	d.expectCertificates(db)
 	for _, s := range []*chain.Set{t.Differential, t.Log} {
@@ -113,24 +119,36 @@ func (d *duty) enterTail(db *database) {
 	}
 }
 
-// adopt fetches log backups whose writer died between file and manifest (B3). In the spool they are backups of unknown outcome, which
-// get their manifest from their header.
+// adopt fetches log backups whose writer died between file and manifest (B3). In the spool they are backups of unknown
+// outcome, which get their manifest from their header.
 func (d *duty) adopt(db *database, strays []archive.Stray) {
 	for _, stray := range strays {
 		set := chain.Set{
-			ID: stray.ID, Kind: chain.Log, Database: db.Name, Family: db.Family, Server: d.serverOf(db), Start: stray.End, End: stray.End,
-			Epoch: stray.Epoch, Zone: d.policy.Zone, Files: []chain.File{{Key: stray.Key, Bytes: stray.Bytes}},
+			ID:       stray.ID,
+			Kind:     chain.Log,
+			Database: db.Name,
+			Family:   db.Family,
+			Server:   d.serverOf(db),
+			Start:    stray.End,
+			End:      stray.End,
+			Epoch:    stray.Epoch,
+			Zone:     d.policy.Zone,
+			Files:    []chain.File{{Key: stray.Key, Bytes: stray.Bytes}},
 		}
 		known := func(s chain.Set) bool { return s.ID == set.ID }
-		if stray.ID == "" || archive.DataKey(set) != stray.Key || stray.Bytes > d.space.Of(v1alpha1.VolumeBackup).Spare() ||
-			slices.ContainsFunc(db.meanwhile, known) || slices.ContainsFunc(d.entries, func(e *entry) bool { return known(e.set) }) {
+		if stray.ID == "" ||
+			archive.DataKey(set) != stray.Key ||
+			stray.Bytes > d.space.Of(v1alpha1.VolumeBackup).Spare() ||
+			slices.ContainsFunc(db.meanwhile, known) ||
+			slices.ContainsFunc(d.entries, func(e *entry) bool { return known(e.set) }) {
 			continue
 		}
 		if set.Epoch == d.term.Epoch {
 			inTerm(&set, d.term)
 			set.Run = d.Run.Nonce // any other would look like that of a second writer
 		}
-		e, mover, object := &entry{set: set, busy: true}, d.own.Mover, chain.File{Key: d.archive.Key(stray.Key), Bytes: stray.Bytes}
+		e, mover, object := &entry{set: set, busy: true}, d.own.Mover,
+			chain.File{Key: d.archive.Key(stray.Key), Bytes: stray.Bytes}
 		d.add(e)
 		d.spawn(longestLog, func(ctx context.Context) func() {
 			err := d.save(set)

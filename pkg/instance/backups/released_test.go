@@ -32,7 +32,10 @@ func TestReleased_TheSpoolIsReadWhole(t *testing.T) {
 }
 
 func schedulerOn(dir string) *Scheduler {
-	return &Scheduler{Server: &local.Server{Log: slog.New(slog.DiscardHandler)}, site: spool.NewSite(spool.Ports{Disk: spool.Directory(dir)})}
+	return &Scheduler{
+		Server: &local.Server{Log: slog.New(slog.DiscardHandler)},
+		site:   spool.NewSite(spool.Ports{Disk: spool.Directory(dir)}),
+	}
 }
 
 // keepWaiting looks for one file among what a new run finds in the spool.

@@ -56,7 +56,8 @@ func (k *Scheduler) Summary() *backup.Summary {
 func (d *duty) publish() {
 	d.noteUnderway()
 	s := d.situation()
-	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.finished() && e.failure.Failing() }); i >= 0 && !s.Store.Failing() {
+	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.finished() && e.failure.Failing() }); i >= 0 &&
+		!s.Store.Failing() {
 		s.Store = d.entries[i].failure
 	}
 	problems := slices.Concat(d.generalProblems(s), d.lossProblems(), d.certificateProblems(), d.rightsProblems())
@@ -111,10 +112,18 @@ func (d *duty) withAway(problems []backup.Problem) []backup.Problem {
 }
 
 func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
-	out := databaseReport{name: db.Name, hasLogs: db.HasLogs(), online: db.State == "", testable: backup.Testable{
-		Name: db.Name, Bytes: db.DataBytes + db.Log.Size, Encrypted: db.Encrypted || s.Encrypts || len(d.byName[db.Name].thumbprints()) > 0, ReadOnly: db.ReadOnly,
-		Logged: db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
-	}}
+	out := databaseReport{
+		name:    db.Name,
+		hasLogs: db.HasLogs(),
+		online:  db.State == "",
+		testable: backup.Testable{
+			Name:      db.Name,
+			Bytes:     db.DataBytes + db.Log.Size,
+			Encrypted: db.Encrypted || s.Encrypts || len(d.byName[db.Name].thumbprints()) > 0,
+			ReadOnly:  db.ReadOnly,
+			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
+		},
+	}
 	out.fullHasTDE = db.History != nil && (db.History.Full.TDE || (db.History.Empty() && !db.DataUnderway))
 	if lasts, grows := db.UntilFull(s.Free); grows {
 		out.untilFull = max(lasts, time.Second)
@@ -164,7 +173,11 @@ func (d *duty) progress() *backup.Progress {
 		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
 	}
 	if e := d.dataEntry(); e != nil && e.busy {
-		return &backup.Progress{Database: e.set.Database, Step: "upload of the " + kindLabel(e.set.Kind) + " backup", Percent: e.percent}
+		return &backup.Progress{
+			Database: e.set.Database,
+			Step:     "upload of the " + kindLabel(e.set.Kind) + " backup",
+			Percent:  e.percent,
+		}
 	}
 	return nil
 }

@@ -56,20 +56,21 @@ func (r *request) kindFor(db *database) chain.Kind {
 	return r.kind
 }
 
-// BackUpLog backs up the transaction log of one database now, and returns when the store has it and all earlier ones. With damaged,
-// it saves the tail of the log of a database that does not open.
+// BackUpLog backs up the transaction log of one database now, and returns when the store has it and all earlier ones.
+// With damaged, it saves the tail of the log of a database that does not open.
 func (k *Scheduler) BackUpLog(ctx context.Context, database string, damaged bool) (chain.Set, error) {
 	return k.ask(&request{ctx: ctx, database: database, kind: chain.Log, tail: damaged})
 }
 
-// BackUp takes a backup of one database now, also of one that the schedule leaves out, and returns when the store has it. With
-// forGroup, the database is about to join the group, and the log backups that it gets there continue this backup.
+// BackUp takes a backup of one database now, also of one that the schedule leaves out, and returns when
+// the store has it. With forGroup, the database is about to join the group, and the log backups that it
+// gets there continue this backup.
 func (k *Scheduler) BackUp(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error) {
 	return k.ask(&request{ctx: ctx, database: database, kind: kind, forGroup: forGroup})
 }
 
-// BackUpLast returns when the store has all that was committed in the databases that get scheduled backups. It backs up their logs,
-// and takes a full backup of those without a log chain.
+// BackUpLast returns when the store has all that was committed in the databases that get scheduled backups. It backs up
+// their logs, and takes a full backup of those without a log chain.
 func (k *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 	r := &request{ctx: ctx, kind: chain.Log, last: true}
 	if _, err := k.ask(r); err != nil {
@@ -85,7 +86,14 @@ func (k *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return k.tasks.Ask(t) }
 func (k *Scheduler) TaskRounds(ctx context.Context) {
 	k.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		asked := *cmp.Or(t.Backup, &ag.BackupTask{})
-		r := &request{ctx: ctx, database: asked.Database, scheduled: true, kind: chain.Full, copyOnly: true, progress: progress}
+		r := &request{
+			ctx:       ctx,
+			database:  asked.Database,
+			scheduled: true,
+			kind:      chain.Full,
+			copyOnly:  true,
+			progress:  progress,
+		}
 		if asked.Named != nil {
 			return task.Finished(ag.TaskAnswer{}, k.askNamed(ctx, r, *asked.Named))
 		}
@@ -177,7 +185,8 @@ func (d *duty) watchRequests() {
 		case underway, d.seen != 0 && d.scanned && d.mayBegin(r.kind, len(r.waiting) > 0 && r.waiting[0].Grouped):
 			r.possibleAt = d.mono()
 		case d.mono()-r.possibleAt > requestPatience:
-			why := cmp.Or(d.standing.trouble, d.troubles[reasonSurvey].Message, "the server is not running, or cannot prove that it is the primary")
+			why := cmp.Or(d.standing.trouble, d.troubles[reasonSurvey].Message,
+				"the server is not running, or cannot prove that it is the primary")
 			d.close(r, fmt.Errorf("no backup can begin on %s: %s", d.Identity.Pod, why))
 		}
 	}
@@ -191,7 +200,10 @@ func (d *duty) beginRequests() {
 		case r.total == 0:
 			d.resolve(r)
 		}
-		for len(r.waiting) > 0 && slices.Contains(d.requests, r) && d.hasRoom(r.kindFor(r.waiting[0]), r.waiting[0].DataBytes) && d.beginNext(r) {
+		for len(r.waiting) > 0 &&
+			slices.Contains(d.requests, r) &&
+			d.hasRoom(r.kindFor(r.waiting[0]), r.waiting[0].DataBytes) &&
+			d.beginNext(r) {
 			r.waiting = r.waiting[1:]
 		}
 	}
@@ -199,8 +211,13 @@ func (d *duty) beginRequests() {
 
 // resolve finds the databases of a request.
 func (d *duty) resolve(r *request) {
-	// Without this, a primary that has just lost its role would report that it has backed up all of its databases: none.
-	if role := d.standing.role; d.Config.Group != "" && r.database == "" && role != ag.RolePrimary && role != ag.RoleSecondary && role != ag.RoleNone {
+	// Without this, a primary that has just lost its role would report that it has backed up all of its
+	// databases: none.
+	if role := d.standing.role; d.Config.Group != "" &&
+		r.database == "" &&
+		role != ag.RolePrimary &&
+		role != ag.RoleSecondary &&
+		role != ag.RoleNone {
 		d.close(r, errors.New(d.Identity.Pod+" has no role in the group at the moment"))
 		return
 	}
@@ -213,7 +230,9 @@ func (d *duty) resolve(r *request) {
 	for _, db := range d.databases {
 		switch {
 		case r.database == "":
-			usable := db.State != rules.StateOffline && (r.kindFor(db) != chain.Log || db.HasLogs()) && !(r.last && db.System)
+			usable := db.State != rules.StateOffline &&
+				(r.kindFor(db) != chain.Log || db.HasLogs()) &&
+				!(r.last && db.System)
 			if (db.skipped == "" || db.skipped == skippedAsNew) && usable {
 				r.waiting = append(r.waiting, db)
 			}
@@ -229,7 +248,8 @@ func (d *duty) resolve(r *request) {
 		d.close(r, nil)
 	} else if r.total == 0 {
 		err := fmt.Errorf("%s does not back up a database named %s%s", d.Identity.Pod, r.database, skipped)
-		if r.named && (skipped != "" || d.Config.Group == "" || d.seenAs.primary) { // a former primary misses the group's databases
+		// a former primary misses the group's databases
+		if r.named && (skipped != "" || d.Config.Group == "" || d.seenAs.primary) {
 			err = wrongRequest(err)
 		}
 		d.close(r, err)

@@ -30,12 +30,17 @@ func (d *duty) expireIfDue() {
 	}
 	d.start(&d.retention, daily, daily/2, func(ctx context.Context) func() {
 		answers, silent, own := d.askReplicas(ctx, true)
-		r := archive.Retention{Now: d.now(), Days: int(policy.RetentionDays), Waiting: waiting, Confirm: func(ctx context.Context) error {
-			if d.Omit.Has("B10") {
-				return nil
-			}
-			return d.confirm(ctx, epoch, false)
-		}}
+		r := archive.Retention{
+			Now:     d.now(),
+			Days:    int(policy.RetentionDays),
+			Waiting: waiting,
+			Confirm: func(ctx context.Context) error {
+				if d.Omit.Has("B10") {
+					return nil
+				}
+				return d.confirm(ctx, epoch, false)
+			},
+		}
 		if (own == nil && len(silent) == 0) || d.Omit.Has("B10") {
 			r.Gone = goneFrom(answers, policy.Excluded)
 		}
@@ -57,12 +62,15 @@ func goneFrom(answers []replicaFacts, excluded []string) func(archive.Database) 
 		}
 	}
 	return func(db archive.Database) bool {
-		return !slices.ContainsFunc(families[strings.ToLower(db.Name)], func(f string) bool { return f == "" || strings.EqualFold(f, db.Family) })
+		return !slices.ContainsFunc(families[strings.ToLower(db.Name)], func(f string) bool {
+			return f == "" || strings.EqualFold(f, db.Family)
+		})
 	}
 }
 
 func (d *duty) expired(pruned archive.Pruned, err error) {
-	d.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes", len(pruned.Notes),
+	d.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
+		len(pruned.Notes),
 		"keptAsVersions", d.access.Versioned)
 	if err != nil {
 		d.retention.next = d.mono() + time.Hour

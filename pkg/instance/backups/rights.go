@@ -36,7 +36,12 @@ func (d *duty) checkRightsIfDue() {
 			if err == nil || reason == store.ReasonLocked { // a lock protects every new object, and ends
 				return
 			}
-			d.access.Problem = &backup.Problem{Severity: backup.SeverityNote, Reason: string(reason), Message: err.Error(), Remedy: store.RemedyOf(err)}
+			d.access.Problem = &backup.Problem{
+				Severity: backup.SeverityNote,
+				Reason:   string(reason),
+				Message:  err.Error(),
+				Remedy:   store.RemedyOf(err),
+			}
 			if errors.Is(err, store.ErrCannotDelete) && reason == store.ReasonDenied {
 				d.access.Problem.Reason, d.rightsCheck.next = backup.ReasonDeleteRefused, d.mono()+time.Hour
 			}

@@ -43,7 +43,10 @@ func TestInstance_IsBackedUpAtOnceAndRestoresToEveryMoment(t *testing.T) {
 		for _, system := range []string{"master", "model", "msdb"} {
 			w.wantData(system, "C")
 		}
-		if s := w.primary().summary(); s.Databases != 1 || s.From.IsZero() || s.LastFull.IsZero() || s.Store != storetest.Host {
+		if s := w.primary().summary(); s.Databases != 1 ||
+			s.From.IsZero() ||
+			s.LastFull.IsZero() ||
+			s.Store != storetest.Host {
 			w.t.Errorf("%+v", s)
 		}
 		if left, _ := filepath.Glob(filepath.Join(w.primary().dir, "spool/out/*/*")); len(left) > 0 {
@@ -58,16 +61,23 @@ func TestGroup_KeepsItsChainThroughFailovers(t *testing.T) {
 		epochs   int64
 		noted    func(*ag.Succession)
 	}{
-		"no fork":                     {epochs: 1},
-		"a fork":                      {readings: engine.Readings{FailoverForks: true}, epochs: 1, noted: nil},
-		"a fork after the last block": {readings: engine.Readings{FailoverForks: true, HardenedIsLastBlock: true}, epochs: 1, noted: nil},
-		"recovery_lsn is stale":       {readings: engine.Readings{RecoveryLSNBehind: true}, epochs: 1, noted: nil},
-		"only recovery_lsn":           {readings: engine.Readings{RecoveryLSNShown: true}, epochs: 1, noted: unnoted},
-		"a grant without a primary":   {epochs: 2, noted: func(s *ag.Succession) { s.Starts[0].Previous-- }},
-		"a primary without a document": {epochs: 2, noted: func(s *ag.Succession) {
-			s.Starts = append(s.Starts, s.Starts[0])
-			s.Starts[0].Epoch, s.Starts[0].Previous = s.Epoch-1, s.Epoch-2
-		}},
+		"no fork": {epochs: 1},
+		"a fork":  {readings: engine.Readings{FailoverForks: true}, epochs: 1, noted: nil},
+		"a fork after the last block": {
+			readings: engine.Readings{FailoverForks: true, HardenedIsLastBlock: true},
+			epochs:   1,
+			noted:    nil,
+		},
+		"recovery_lsn is stale":     {readings: engine.Readings{RecoveryLSNBehind: true}, epochs: 1, noted: nil},
+		"only recovery_lsn":         {readings: engine.Readings{RecoveryLSNShown: true}, epochs: 1, noted: unnoted},
+		"a grant without a primary": {epochs: 2, noted: func(s *ag.Succession) { s.Starts[0].Previous-- }},
+		"a primary without a document": {
+			epochs: 2,
+			noted: func(s *ag.Succession) {
+				s.Starts = append(s.Starts, s.Starts[0])
+				s.Starts[0].Epoch, s.Starts[0].Previous = s.Epoch-1, s.Epoch-2
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, setup{replicas: 2, engine: engine.Config{Readings: c.readings}, noted: c.noted}, func(w *world) {
@@ -133,7 +143,9 @@ func TestAtRest_CostsLittle(t *testing.T) {
 		w.store.ResetRequests()
 		before := n.sent("")
 		time.Sleep(40 * time.Minute)
-		if requests, batches := w.store.Requests(), n.sent("")-before; requests.Total() > 4*5 || requests.Put+requests.Upload+requests.Delete > 0 || batches > 90 {
+		if requests, batches := w.store.Requests(), n.sent("")-before; requests.Total() > 4*5 ||
+			requests.Put+requests.Upload+requests.Delete > 0 ||
+			batches > 90 {
 			w.t.Errorf("in 40 minutes: %+v and %d batches", requests, batches)
 		}
 		w.noProblem()
@@ -153,11 +165,15 @@ func TestDatabases_OfEveryKind(t *testing.T) {
 	inWorld(t, setup{engine: engine.Config{Edition: "Express Edition (64-bit)"}}, func(w *world) {
 		n := w.nodes[0]
 		w.create("excluded", "simple", "closed", "looked_at", "frozen")
-		n.sql("ALTER DATABASE simple SET RECOVERY SIMPLE", "ALTER DATABASE closed SET OFFLINE", "ALTER DATABASE frozen SET READ_ONLY",
+		n.sql("ALTER DATABASE simple SET RECOVERY SIMPLE",
+			"ALTER DATABASE closed SET OFFLINE", "ALTER DATABASE frozen SET READ_ONLY",
 			"USE looked_at; EXEC sp_addextendedproperty @name = N'kubectl-mssql.restored', @value = N'x'",
 			"BACKUP DATABASE simple TO DISK = "+tsql.Literal(n.dir+"/s.bak"),
-			"RESTORE DATABASE half FROM DISK = "+tsql.Literal(n.dir+"/s.bak")+" WITH NORECOVERY, MOVE N'"+n.ask("SELECT name FROM simple.sys.database_files WHERE type = 0")+
-				"' TO N'/var/opt/mssql/data/h.mdf', MOVE N'"+n.ask("SELECT name FROM simple.sys.database_files WHERE type = 1")+"' TO N'/var/opt/mssql/data/h.ldf'")
+			"RESTORE DATABASE half FROM DISK = "+tsql.Literal(n.dir+"/s.bak")+" WITH NORECOVERY, MOVE N'"+
+				n.ask("SELECT name FROM simple.sys.database_files WHERE type = 0")+
+				"' TO N'/var/opt/mssql/data/h.mdf', MOVE N'"+n.ask(
+				"SELECT name FROM simple.sys.database_files WHERE type = 1",
+			)+"' TO N'/var/opt/mssql/data/h.ldf'")
 		w.policy.Excluded = []string{"excluded"}
 		w.ready(odd...)
 		w.write(odd[0])
@@ -166,15 +182,25 @@ func TestDatabases_OfEveryKind(t *testing.T) {
 		for _, name := range odd {
 			w.restorable(name, at)
 		}
-		for name, want := range map[string]string{"excluded": "", "simple": "F", "closed": "", "looked_at": "", "frozen": "F", "half": ""} {
+		for name, want := range map[string]string{
+			"excluded":  "",
+			"simple":    "F",
+			"closed":    "",
+			"looked_at": "",
+			"frozen":    "F",
+			"half":      "",
+		} {
 			w.wantData(name, want)
 		}
 		w.problem(0, backup.SeverityNote, rules.ReasonSimple, "simple")
 		w.problem(0, backup.SeverityNote, rules.ReasonNotOnline, "closed is OFFLINE")
-		if s := n.summary(); len(s.Problems) != 2 || len(w.sets("simple")) != 1 || w.sets("orders")[0].Compression != "" {
+		if s := n.summary(); len(s.Problems) != 2 ||
+			len(w.sets("simple")) != 1 ||
+			w.sets("orders")[0].Compression != "" {
 			w.t.Errorf("%+v", s)
 		}
-		if n.metric("mssql_backup_restorable_timestamp_seconds", "simple") != -1 || n.metric("mssql_backup_restorable_timestamp_seconds", odd[1]) < float64(at.Unix()) {
+		if n.metric("mssql_backup_restorable_timestamp_seconds", "simple") != -1 ||
+			n.metric("mssql_backup_restorable_timestamp_seconds", odd[1]) < float64(at.Unix()) {
 			w.t.Error("only a database with a log chain has a restorable moment")
 		}
 	})
@@ -186,7 +212,9 @@ func TestDatabases_RenamedCreatedAgainAndSimpleForAWhile(t *testing.T) {
 		first := w.write("old", "again", "orders")
 		w.caughtUp(2 * time.Minute)
 		w.restorable("again", first)
-		n.sql("ALTER DATABASE old MODIFY NAME = renamed", "DROP DATABASE again", "ALTER DATABASE orders SET RECOVERY SIMPLE", "ALTER DATABASE orders SET RECOVERY FULL")
+		n.sql("ALTER DATABASE old MODIFY NAME = renamed",
+			"DROP DATABASE again", "ALTER DATABASE orders SET RECOVERY SIMPLE",
+			"ALTER DATABASE orders SET RECOVERY FULL")
 		w.acknowledged["renamed"] = w.acknowledged["old"]
 		w.create("again")
 		time.Sleep(65 * time.Second)
@@ -209,7 +237,8 @@ func TestGroup_EachServerBacksUpWhatIsOutside(t *testing.T) {
 		n.createOutside("stays")
 		time.Sleep(40 * time.Second)
 		n.sql(tsql.BackupFull("joins", n.dir+"/joins"+tsql.JoiningFile+"20000101T000000.bak"),
-			tsql.BackupDifferential("joins", n.dir+"/joins"+tsql.JoiningFile+"20000101T000000.dif"), tsql.AddDatabase("ag1", "joins"))
+			tsql.BackupDifferential("joins", n.dir+"/joins"+tsql.JoiningFile+"20000101T000000.dif"),
+			tsql.AddDatabase("ag1", "joins"))
 		time.Sleep(90 * time.Second)
 		for name, server := range map[string]string{"reports": "ag1-1", "stays": "ag1-0", "joins": ""} {
 			w.wantData(name, "F")
@@ -233,7 +262,9 @@ func TestClockChange_KeepsTheDoubledHourRestorable(t *testing.T) {
 		if _, err := w.primary().BackUpLog(w.t.Context(), "orders", false); err != nil {
 			w.t.Fatal(err)
 		}
-		w.restorable("orders", slices.DeleteFunc(moments, func(at time.Time) bool { return at.Sub(change).Abs() < 7*time.Second })...)
+		w.restorable("orders", slices.DeleteFunc(moments, func(at time.Time) bool {
+			return at.Sub(change).Abs() < 7*time.Second
+		})...)
 	})
 }
 
@@ -246,27 +277,34 @@ func TestRequests(t *testing.T) {
 		}
 		w.wantData("orders", "FC")
 		at := w.write("orders")
-		if a := n.task(ag.BackupTask{Database: "ORDERS", Log: true}); a.State != ag.TaskDone || n.summary().Until.Before(at) {
+		if a := n.task(ag.BackupTask{Database: "ORDERS", Log: true}); a.State != ag.TaskDone ||
+			n.summary().Until.Before(at) {
 			w.t.Fatalf("%+v", a.Error)
 		}
 		for name, want := range map[string]string{"left_out": "excludedDatabases", "none": "a database named none"} {
-			if a := n.task(ag.BackupTask{Database: name}); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, want) {
+			if a := n.task(ag.BackupTask{Database: name}); a.State != ag.TaskFailed ||
+				!strings.Contains(a.Error.Message, want) {
 				w.t.Errorf("%s: %+v", name, a.Error)
 			}
 		}
-		if set, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err != nil || set.CopyOnly || len(set.Files) != 1 || w.sets("left_out")[0].ID != set.ID {
+		if set, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err != nil ||
+			set.CopyOnly ||
+			len(set.Files) != 1 ||
+			w.sets("left_out")[0].ID != set.ID {
 			w.t.Errorf("%+v, %v", set, err)
 		}
 
 		w.store.SetFaults(storetest.Faults{Down: true})
-		if a := n.task(ag.BackupTask{}); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "start the store") {
+		if a := n.task(ag.BackupTask{}); a.State != ag.TaskFailed ||
+			!strings.Contains(a.Error.Message, "start the store") {
 			w.t.Errorf("without the store: %+v", a.Error)
 		}
 		w.store.SetFaults(storetest.Faults{})
 
 		at = w.write("orders")
 		n.fault("'suspect', @database = 'orders', @on = 1")
-		if _, err := n.BackUpLog(w.t.Context(), "orders", false); err == nil || !strings.Contains(err.Error(), "SUSPECT") {
+		if _, err := n.BackUpLog(w.t.Context(), "orders", false); err == nil ||
+			!strings.Contains(err.Error(), "SUSPECT") {
 			w.t.Errorf("an ordinary log backup: %v", err)
 		}
 		if _, err := n.BackUpLog(w.t.Context(), "orders", true); err != nil {
@@ -276,7 +314,8 @@ func TestRequests(t *testing.T) {
 		w.problem(6*time.Minute, backup.SeverityFailing, rules.ReasonNotOnline, "SUSPECT")
 
 		n.server.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
-		if _, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err == nil || !strings.Contains(err.Error(), "the server stops") {
+		if _, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err == nil ||
+			!strings.Contains(err.Error(), "the server stops") {
 			w.t.Errorf("on a server that stops: %v", err)
 		}
 	})
@@ -291,7 +330,9 @@ func TestTimeline_BoundsWhatCallersCause(t *testing.T) {
 			_ = json.Unmarshal(answer.Body.Bytes(), &timeline)
 			return timeline, answer.Code
 		}
-		if timeline, code := get(); code != http.StatusOK || timeline.Archive != archiveID || len(timeline.Databases) != 4 {
+		if timeline, code := get(); code != http.StatusOK ||
+			timeline.Archive != archiveID ||
+			len(timeline.Databases) != 4 {
 			w.t.Fatalf("%d: %+v", code, timeline)
 		}
 		synctest.Wait() // for the check of the files that follows a listing

@@ -36,21 +36,23 @@ const (
 // Deps holds what a Scheduler needs from the rest of the instance manager.
 type Deps struct {
 	LeaseState func() lease.State
-	// Busy returns the databases on which tasks are working. One of them gets no scheduled backup until it is in the group.
+	// Busy returns the databases on which tasks are working. One of them gets no scheduled backup until
+	// it is in the group.
 	Busy func() []string
 }
 
 // Scheduler takes and keeps the backups for which one instance manager is responsible.
 type Scheduler struct {
 	*local.Server
-	// Copying reports whether the secondaries are restoring a database that joins. It can be nil, and must be set before Rounds.
+	// Copying reports whether the secondaries are restoring a database that joins. It can be nil, and
+	// must be set before Rounds.
 	Copying func(database string) bool
 	// Joining, set like it, reports whether a restored copy is about to join.
 	Joining func(database string) bool
 	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Rounds.
 	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
-	// DeclaredTDE reports whether a database is encrypted as the spec asks, and Keys returns the server's keys or nil. Both can be
-	// replaced before Rounds.
+	// DeclaredTDE reports whether a database is encrypted as the spec asks, and Keys returns the server's keys or nil.
+	// Both can be replaced before Rounds.
 	DeclaredTDE func(database string) bool
 	Keys        func() *ag.Keys
 
@@ -88,8 +90,14 @@ type Scheduler struct {
 // NewScheduler returns a scheduler whose loops the caller starts.
 func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler {
 	return &Scheduler{
-		Server: server, site: site, deps: deps, tasks: task.NewQueue(), failures: newFailures(), wake: local.NewWake(),
-		DeclaredTDE: func(string) bool { return false }, Keys: func() *ag.Keys { return nil },
+		Server:      server,
+		site:        site,
+		deps:        deps,
+		tasks:       task.NewQueue(),
+		failures:    newFailures(),
+		wake:        local.NewWake(),
+		DeclaredTDE: func(string) bool { return false },
+		Keys:        func() *ag.Keys { return nil },
 	}
 }
 
@@ -131,8 +139,8 @@ func (k *Scheduler) step(ctx context.Context) time.Duration {
 	return k.duty.step()
 }
 
-// followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that the two never
-// work in one spool at the same time.
+// followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that
+// the two never work in one spool at the same time.
 func (k *Scheduler) followPolicy(ctx context.Context) {
 	read := k.mono() >= k.nextPolicy || k.duty == nil
 	if read {
@@ -142,7 +150,10 @@ func (k *Scheduler) followPolicy(ctx context.Context) {
 			k.policy = *p
 		}
 	}
-	if d := k.duty; d != nil && (d.policy.Mode != k.policy.Mode || d.policy.Archive != k.policy.Archive || !reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
+	if d := k.duty; d != nil &&
+		(d.policy.Mode != k.policy.Mode ||
+			d.policy.Archive != k.policy.Archive ||
+			!reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
 		d.end()
 	}
 	if k.duty == nil || (k.duty.ctx.Err() != nil && k.duty.running == 0) {
@@ -159,7 +170,8 @@ func (k *Scheduler) mono() time.Duration { return k.Clock.Now().Mono }
 // now is the wall clock, as exact as a manifest.
 func (k *Scheduler) now() time.Time { return k.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
 
-// newID names a backup. The run's nonce makes it unique without a source of randomness, which the simulation cannot replay.
+// newID names a backup. The run's nonce makes it unique without a source of randomness, which the
+// simulation cannot replay.
 func (k *Scheduler) newID() string {
 	k.sets++
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", k.Run.PodUID, k.Run.Nonce, k.sets))

@@ -11,7 +11,10 @@ import (
 
 // whileSeeding adds orders to a group. Each tenth of it takes longer than the interval of log backups.
 func whileSeeding(t *testing.T, readings engine.Readings, then func(w *world, n *node)) {
-	inWorld(t, setup{replicas: 2, engine: engine.Config{Readings: readings, Timings: engine.Timings{SeedStep: 70 * time.Second}}}, func(w *world) {
+	inWorld(t, setup{
+		replicas: 2,
+		engine:   engine.Config{Readings: readings, Timings: engine.Timings{SeedStep: 70 * time.Second}},
+	}, func(w *world) {
 		n := w.nodes[0]
 		n.createOutside("orders")
 		n.sql("BACKUP DATABASE orders TO DISK = N'NUL'", "ALTER AVAILABILITY GROUP ag1 ADD DATABASE orders")
@@ -21,7 +24,10 @@ func whileSeeding(t *testing.T, readings engine.Readings, then func(w *world, n 
 }
 
 func TestSeeding_IsNotBrokenByLogBackups(t *testing.T) {
-	for name, readings := range map[string]engine.Readings{"the log is freed": {}, "the log is kept": {SeedingKeepsLog: true}} {
+	for name, readings := range map[string]engine.Readings{
+		"the log is freed": {},
+		"the log is kept":  {SeedingKeepsLog: true},
+	} {
 		t.Run(name, func(t *testing.T) {
 			whileSeeding(t, readings, func(w *world, n *node) {
 				w.writeFor(8*time.Minute, "orders")
@@ -29,7 +35,9 @@ func TestSeeding_IsNotBrokenByLogBackups(t *testing.T) {
 					w.t.Errorf("only %d log backups long before the end of the seeding", logs)
 				}
 				moments := w.writeFor(4*time.Minute, "orders")
-				if got := n.ask("SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2"); got != "2" {
+				if got := n.ask(
+					"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2",
+				); got != "2" {
 					w.t.Errorf("%s of 2 copies are synchronized", got)
 				}
 				w.caughtUp(90 * time.Second)

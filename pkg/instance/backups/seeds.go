@@ -23,7 +23,9 @@ func (k *Scheduler) Seeds() ag.Seeds {
 }
 
 func (d *duty) seeds(s rules.Situation) (seeds ag.Seeds) {
-	for _, db := range slices.SortedStableFunc(slices.Values(d.databases), func(a, b *database) int { return cmp.Compare(b.DataBytes, a.DataBytes) }) {
+	for _, db := range slices.SortedStableFunc(slices.Values(d.databases), func(a, b *database) int {
+		return cmp.Compare(b.DataBytes, a.DataBytes)
+	}) {
 		if db.StopsSeeding(s) {
 			seeds.Stopped = append(seeds.Stopped, db.Name)
 		}

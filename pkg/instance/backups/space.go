@@ -49,16 +49,24 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 	log := j.facts.Log
 	growth := min(j.expected.Log, max(0, log.Limit-log.Size))
 	if growth < j.expected.Log && j.forecast.Least.Takes > 0 {
-		refused = &refusal{reason: rules.ReasonLogFull, message: fmt.Sprintf("during %s its transaction log needs about %s, and its files allow %s",
-			j, humanize.Size(log.Size+j.expected.Log), humanize.Size(log.Limit)), remedy: enlargeLog}
+		refused = &refusal{
+			reason: rules.ReasonLogFull,
+			message: fmt.Sprintf("during %s its transaction log needs about %s, and its files allow %s",
+				j, humanize.Size(log.Size+j.expected.Log), humanize.Size(log.Limit)),
+			remedy: enlargeLog,
+		}
 	}
 	need := spool.Need{v1alpha1.VolumeBackup: j.expected.File, v1alpha1.VolumeLog: growth}
 	reserve := spool.Need{v1alpha1.VolumeBackup: j.reserve}
 	for _, kind := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
 		if bytes, room := need.On(volumes, kind), volumes[kind].Free-reserve.On(volumes, kind); bytes > room {
 			j.sizes[string(kind)] = volumes[kind].Total + bytes - room
-			refused = &refusal{reason: rules.ReasonNoSpace, message: fmt.Sprintf("%s needs about %s on the %s volume of %s, which has %s to spare",
-				j, humanize.Size(bytes), kind, d.Identity.Pod, humanize.Size(max(0, room))), remedy: d.resize(kind)}
+			refused = &refusal{
+				reason: rules.ReasonNoSpace,
+				message: fmt.Sprintf("%s needs about %s on the %s volume of %s, which has %s to spare",
+					j, humanize.Size(bytes), kind, d.Identity.Pod, humanize.Size(max(0, room))),
+				remedy: d.resize(kind),
+			}
 		}
 	}
 	j.admitted.Store(refused == nil)
@@ -108,9 +116,17 @@ func (d *duty) watchSpace() {
 		switch {
 		case !j.admitted.Load(), j.took.Takes > 0:
 		case measured && space.Free < rules.Reserve(space.Total, d.active):
-			d.giveUp(j, &refusal{reason: rules.ReasonNoSpace, message: j.String() + " was canceled before it filled the volume", remedy: d.resize(v1alpha1.VolumeBackup)})
+			d.giveUp(j, &refusal{
+				reason:  rules.ReasonNoSpace,
+				message: j.String() + " was canceled before it filled the volume",
+				remedy:  d.resize(v1alpha1.VolumeBackup),
+			})
 		case j.db.Starves(s):
-			d.giveUp(j, &refusal{reason: rules.ReasonLogFull, message: j.String() + " was canceled because its transaction log was 90% full", remedy: d.resize(v1alpha1.VolumeLog)})
+			d.giveUp(j, &refusal{
+				reason:  rules.ReasonLogFull,
+				message: j.String() + " was canceled because its transaction log was 90% full",
+				remedy:  d.resize(v1alpha1.VolumeLog),
+			})
 		}
 	}
 	for _, e := range d.entries {
@@ -120,8 +136,8 @@ func (d *duty) watchSpace() {
 	}
 }
 
-// giveUp cancels a backup, and notes how far it has come. Its size is not extrapolated, because SQL Server allocates a compressed
-// file ahead.
+// giveUp cancels a backup, and notes how far it has come. Its size is not extrapolated, because SQL Server allocates a
+// compressed file ahead.
 func (d *duty) giveUp(j *job, why *refusal) {
 	j.took.Takes = (d.mono() - j.began) * 100 / time.Duration(max(j.percent, 10))
 	files, _ := d.site.Disk.List(d.folder) // without them, the estimate grows from the last one
@@ -147,8 +163,14 @@ func (d *duty) evict(e *entry) {
 	d.spawn(storeTimeout, func(context.Context) func() {
 		d.remove(set)
 		return func() {
-			r := &refusal{reason: rules.ReasonNoSpace, message: fmt.Sprintf("the %s backup of %s was deleted before the store had it, because writes needed its space",
-				kindLabel(set.Kind), set.Database), remedy: d.resize(v1alpha1.VolumeBackup)}
+			r := &refusal{
+				reason: rules.ReasonNoSpace,
+				message: fmt.Sprintf(
+					"the %s backup of %s was deleted before the store had it, because writes needed its space",
+					kindLabel(set.Kind), set.Database,
+				),
+				remedy: d.resize(v1alpha1.VolumeBackup),
+			}
 			if db := d.databaseOf(set); db != nil {
 				db.GaveWay(set.Kind, rules.Cost{}, rules.Cost{File: e.bytes})
 				db.DataFailure.Record(d.now(), r.reason, r.message, r.remedy)

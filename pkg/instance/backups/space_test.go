@@ -22,7 +22,8 @@ func (n *node) wantAttempts(want int) {
 	}
 }
 
-// growAsAsked gives the volume the size that the instance manager reports, with the reserve for that, and waits for the backup.
+// growAsAsked gives the volume the size that the instance manager reports, with the reserve for that, and
+// waits for the backup.
 func (n *node) growAsAsked() {
 	n.w.t.Helper()
 	size := n.summary().NeededSizes["data"]
@@ -154,7 +155,8 @@ func TestCanceledBackup_IsCountedAndShown(t *testing.T) {
 		w.begin()
 		time.Sleep(time.Minute)
 		w.change(func() { w.record.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting} })
-		w.problem(2*time.Second, backup.SeverityNote, "Canceled", "the full backup of orders was canceled because the primary changes")
+		w.problem(2*time.Second, backup.SeverityNote, "Canceled",
+			"the full backup of orders was canceled because the primary changes")
 		w.change(func() { w.record.Operation = nil })
 		w.caughtUp(5 * time.Minute)
 		w.noProblem()

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 )
 
-// spanReading is the time without a hole that the status shows of one database. Reading it lists the whole history, so no backup
-// waits for that, or fails with it.
+// spanReading is the time without a hole that the status shows of one database. Reading it lists the whole history, so
+// no backup waits for that, or fails with it.
 type spanReading struct {
 	archive.Span
 	read    chore
@@ -20,7 +20,11 @@ type spanReading struct {
 
 func (d *duty) beginSpans() {
 	for _, db := range d.databases {
-		if s := &db.span; s.wanted && d.readings < readingsAtOnce && db.HasLogs() && !s.failure.Waits(d.now()) && d.isDue(&s.read) {
+		if s := &db.span; s.wanted &&
+			d.readings < readingsAtOnce &&
+			db.HasLogs() &&
+			!s.failure.Waits(d.now()) &&
+			d.isDue(&s.read) {
 			d.readSpan(db)
 		}
 	}

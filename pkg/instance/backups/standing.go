@@ -17,7 +17,8 @@ import (
 type standing struct {
 	// serving is true if the server accepts logins, and stopping once it was told to stop.
 	serving, stopping bool
-	// primary is true if the server last said PRIMARY. authority is true if it may also begin backups of the group's databases.
+	// primary is true if the server last said PRIMARY. authority is true if it may also begin backups of
+	// the group's databases.
 	primary, authority bool
 	// office is the term of this server as the primary, without its databases. Its epoch is zero if there is none.
 	office chain.Term
@@ -71,7 +72,9 @@ func (k *Scheduler) look() {
 		s.office = chain.Term{}
 		s.otherRole = now.Wall.Add(-policyEvery)
 	}
-	fresh := state.Proof.Valid && k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch && now.Mono-state.Proof.Sent <= state.Timing.A
+	fresh := state.Proof.Valid &&
+		k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch &&
+		now.Mono-state.Proof.Sent <= state.Timing.A
 	s.authority = s.office.Epoch != 0 && v.LocalKnown && (fresh || !k.HasLease())
 }
 
@@ -87,7 +90,8 @@ func troubleOf(v local.Facts, state lease.State) string {
 
 // enterOffice names the term of a server that is the primary.
 //
-// With a Lease, the previous epoch is the one before the grant. Every primary has a grant, so no other can lie between the two.
+// With a Lease, the previous epoch is the one before the grant. Every primary has a grant, so no other
+// can lie between the two.
 // fromRecord passes over the grants that are proven to have had no primary.
 func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 	s := &k.standing
@@ -124,11 +128,12 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 
 func forced(state lease.State) bool {
 	r := state.Record
-	return r.Epoch == state.GrantedEpoch && ((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
+	return r.Epoch == state.GrantedEpoch &&
+		((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
 }
 
-// lastTermFile holds, in a group without a Lease, the epoch in which this server was last the primary. It is removed when the server
-// follows another one. Without it, the term before a promotion is unknown.
+// lastTermFile holds, in a group without a Lease, the epoch in which this server was last the primary. It is removed
+// when the server follows another one. Without it, the term before a promotion is unknown.
 const lastTermFile = spool.TermFolder + "/last"
 
 func (k *Scheduler) lastTerm() int64 {
@@ -143,7 +148,9 @@ func (k *Scheduler) leads() bool { return k.Config.Group == "" || k.standing.off
 // mayBegin reports whether a backup can begin now.
 func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 	s := k.standing
-	calm := s.trouble == "" || k.Omit.Has("B4") || (kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience)
+	calm := s.trouble == "" ||
+		k.Omit.Has("B4") ||
+		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience)
 	// A failover may follow a failed health check. If none does, backups matter all the more.
 	settled := !s.sick || k.mono()-s.healthyAt >= troublePatience
 	return s.serving && calm && settled && (!grouped || s.authority)

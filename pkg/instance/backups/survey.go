@@ -21,7 +21,8 @@ const (
 	watchEvery  = 5 * time.Minute
 	// surveyShare keeps surveys of many databases to one part in so many of the time.
 	surveyShare = 20
-	// joinPatience is how long a new database outside the group waits for its first backup, because it may be about to join.
+	// joinPatience is how long a new database outside the group waits for its first backup, because it
+	// may be about to join.
 	joinPatience = time.Minute
 	reasonSurvey = "SurveyFailed"
 )
@@ -29,7 +30,8 @@ const (
 // inventory is what the last survey has found.
 type inventory struct {
 	survey chore
-	// surveys counts those that were begun. seen is the number of the one that the rest is from, or 0 if that has failed.
+	// surveys counts those that were begun. seen is the number of the one that the rest is from, or 0 if
+	// that has failed.
 	surveys, seen int
 	// seenAs is the standing in which it began.
 	seenAs viewpoint
@@ -40,7 +42,8 @@ type inventory struct {
 	ignoresCase bool
 	slots       rules.Slots
 	space       spool.Volumes
-	// away names the databases that are not active for a short time: they are being replaced, or are about to join the group.
+	// away names the databases that are not active for a short time: they are being replaced, or are
+	// about to join the group.
 	away []string
 }
 
@@ -102,7 +105,11 @@ func (d *duty) surveyIfDue() {
 	if d.policy.Mode == backup.ModeExternal {
 		pause = watchEvery
 	}
-	ask := tsql.BackupSurvey{Grouped: as.primary, Closed: d.policy.Mode != backup.ModeExternal, Progress: d.dataJob() != nil}
+	ask := tsql.BackupSurvey{
+		Grouped:  as.primary,
+		Closed:   d.policy.Mode != backup.ModeExternal,
+		Progress: d.dataJob() != nil,
+	}
 	ordinary := d.ordinaryDatabases()
 	d.start(&d.survey, pause, 2*statementTimeout, func(ctx context.Context) func() {
 		found, err := d.readServer(ctx, ask, ordinary)
@@ -164,7 +171,10 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || (f.Grouped && as != d.seenAs) {
 			old := byID[f.id]
 			db = &database{}
-			db.Renamed = old != nil && old.Family == f.Family && old.History != nil && (old.Renamed || !old.History.Empty())
+			db.Renamed = old != nil &&
+				old.Family == f.Family &&
+				old.History != nil &&
+				(old.Renamed || !old.History.Empty())
 		}
 		f.SeedingEnds = f.SeedingEnds || (d.Joining != nil && d.Joining(f.Name))
 		moved := db.NextLog != f.NextLog
@@ -238,5 +248,7 @@ const (
 
 // names reports whether a list has a name, compared as the server does.
 func (d *duty) names(list []string, name string) bool {
-	return slices.ContainsFunc(list, func(n string) bool { return n == name || (d.ignoresCase && strings.EqualFold(n, name)) })
+	return slices.ContainsFunc(list, func(n string) bool {
+		return n == name || (d.ignoresCase && strings.EqualFold(n, name))
+	})
 }

@@ -26,7 +26,11 @@ const (
 )
 
 // readServer runs a survey. It examines the databases outside the group that are not in ordinary.
-func (d *duty) readServer(ctx context.Context, ask tsql.BackupSurvey, ordinary map[string]string) (found surveyed, err error) {
+func (d *duty) readServer(
+	ctx context.Context,
+	ask tsql.BackupSurvey,
+	ordinary map[string]string,
+) (found surveyed, err error) {
 	if found.space, err = d.site.Volumes(); err != nil {
 		return found, err
 	}
@@ -39,7 +43,11 @@ func (d *duty) readServer(ctx context.Context, ask tsql.BackupSurvey, ordinary m
 		d.LogOnce("backups: use of transaction logs", err)
 		found.read(append(results, mssql.Result{}, mssql.Result{}, mssql.Result{}), ask.Grouped)
 		for i := range found.databases {
-			if f := &found.databases[i]; ask.Closed && !f.Grouped && !f.System && f.State == "" && ordinary[f.Name] != f.Family {
+			if f := &found.databases[i]; ask.Closed &&
+				!f.Grouped &&
+				!f.System &&
+				f.State == "" &&
+				ordinary[f.Name] != f.Family {
 				f.restored, err = isRestoredCopy(ctx, c, f.Name)
 				f.examined = err == nil
 			}
@@ -49,8 +57,8 @@ func (d *duty) readServer(ctx context.Context, ask tsql.BackupSurvey, ordinary m
 	return found, err
 }
 
-// withSurveySession is WithSysadmin, but keeps the session where a login is costly. It calls f again, with a new session, if f fails
-// on a kept one.
+// withSurveySession is WithSysadmin, but keeps the session where a login is costly. It calls f again, with a new
+// session, if f fails on a kept one.
 func (k *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) error) error {
 	if !k.View.Snapshot().LoginIsCostly() {
 		return k.WithSysadmin(ctx, f)
@@ -105,7 +113,8 @@ func (s *surveyed) read(results []mssql.Result, grouped bool) {
 	}
 	each(results[1], readFile)
 	each(results[2], func(db *surveyedDatabase, row mssql.Row) {
-		db.Log.Used, db.Log.Unsaved, db.Log.End = row.Int("used_kb")<<10, row.Int("unsaved_kb")<<10, hexLSN(row.Text("log_end_lsn"))
+		db.Log.Used, db.Log.Unsaved, db.Log.End = row.Int("used_kb")<<10, row.Int("unsaved_kb")<<10,
+			hexLSN(row.Text("log_end_lsn"))
 		// A log that was never backed up shows the year 1900.
 		if minutes := row.Int("backup_minutes"); minutes > 0 && minutes < 50*365*24*60 {
 			db.Log.BackedUp = s.at.Add(-time.Duration(minutes) * time.Minute)
@@ -123,11 +132,19 @@ func (s *surveyed) read(results []mssql.Result, grouped bool) {
 }
 
 func readDatabase(row mssql.Row) surveyedDatabase {
-	db := surveyedDatabase{id: row.Int("database_id"), Facts: rules.Facts{
-		Name: row.Text("name"), Family: setrow.GUID(row, "family"), Grouped: row.Bool("grouped"), System: row.Int("database_id") <= 4,
-		Simple: row.Int("recovery_model") == 3, ReadOnly: row.Bool("is_read_only"), Encrypted: row.Bool("is_encrypted"),
-		NextLog: setrow.LSN(row, "next_log"),
-	}}
+	db := surveyedDatabase{
+		id: row.Int("database_id"),
+		Facts: rules.Facts{
+			Name:      row.Text("name"),
+			Family:    setrow.GUID(row, "family"),
+			Grouped:   row.Bool("grouped"),
+			System:    row.Int("database_id") <= 4,
+			Simple:    row.Int("recovery_model") == 3,
+			ReadOnly:  row.Bool("is_read_only"),
+			Encrypted: row.Bool("is_encrypted"),
+			NextLog:   setrow.LSN(row, "next_log"),
+		},
+	}
 	db.Log.HeldByBackup = row.Text("log_reuse_wait_desc") == "ACTIVE_BACKUP_OR_RESTORE"
 	switch state := mssql.Word(row, "state", ag.DatabaseStates); {
 	case row.Bool("is_in_standby"):

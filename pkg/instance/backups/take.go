@@ -36,8 +36,9 @@ const (
 	msgNoLogChain    = 4214
 )
 
-// stopAtStep is a unit that STOPAT can express. The finish of a backup is rounded up to it, because a restore to a time between two
-// such values stops at the earlier one, and SQL Server refuses a time before the end of the full backup (Msg 4335).
+// stopAtStep is a unit that STOPAT can express. The finish of a backup is rounded up to it, because a
+// restore to a time between two such values stops at the earlier one, and SQL Server refuses a time
+// before the end of the full backup (Msg 4335).
 const stopAtStep = 10 * time.Millisecond
 
 func has(err error, numbers ...int32) bool {
@@ -46,8 +47,8 @@ func has(err error, numbers ...int32) bool {
 
 var errRestoredCopy = errors.New("the database is a restored copy")
 
-// take runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can be in the spool,
-// also with an error.
+// take runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can be in
+// the spool, also with an error.
 func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error) {
 	err = d.WithSysadmin(statement, func(c mssql.Conn) error {
 		if err := d.check(statement, c, j); err != nil {
@@ -89,9 +90,16 @@ func (d *duty) groupOf(j *job) string {
 // execute sends the statement, and again without compression if the edition has none.
 func (d *duty) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
 	b := tsql.Backup{
-		Group: d.groupOf(j), Database: set.Database, File: d.site.Disk.Path(d.dataFile(*set)), ID: set.ID,
-		Log: j.Kind == chain.Log, Differential: j.Kind == chain.Differential, CopyOnly: j.CopyOnly, Compress: !d.uncompressed.Load(),
-		Tail: j.request != nil && j.request.tail, Certificate: j.certificate,
+		Group:        d.groupOf(j),
+		Database:     set.Database,
+		File:         d.site.Disk.Path(d.dataFile(*set)),
+		ID:           set.ID,
+		Log:          j.Kind == chain.Log,
+		Differential: j.Kind == chain.Differential,
+		CopyOnly:     j.CopyOnly,
+		Compress:     !d.uncompressed.Load(),
+		Tail:         j.request != nil && j.request.tail,
+		Certificate:  j.certificate,
 	}
 	err := mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
 	if has(err, msgNoCompression) && b.Compress {
@@ -153,15 +161,31 @@ func (d *duty) explain(j *job, err error) *refusal {
 	case errors.As(err, &c):
 		return &refusal{reason: rules.ReasonCanceled, message: what + " was canceled because " + string(c), remedy: ""}
 	case has(err, msgDamagedPage, msgDamagedLog):
-		return &refusal{reason: rules.ReasonDamagedPages, message: j.facts.Name + " has damaged pages, so " + what + " fails",
-			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " + advice.For(d.Config.Namespace, d.Config.Name).RestoreDatabase(j.facts.Name)}
+		return &refusal{
+			reason:  rules.ReasonDamagedPages,
+			message: j.facts.Name + " has damaged pages, so " + what + " fails",
+			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " +
+				advice.For(d.Config.Namespace, d.Config.Name).RestoreDatabase(j.facts.Name),
+		}
 	case has(err, msgExpired):
-		return &refusal{reason: rules.ReasonBackupFailed, message: what + " cannot be encrypted, because the certificate has expired", remedy: "put a valid one into the Secret of spec.encryption.certificateSecretRef"}
+		return &refusal{
+			reason:  rules.ReasonBackupFailed,
+			message: what + " cannot be encrypted, because the certificate has expired",
+			remedy:  "put a valid one into the Secret of spec.encryption.certificateSecretRef",
+		}
 	case errors.Is(err, syscall.ENOSPC), has(err, msgCannotWrite):
-		return &refusal{reason: rules.ReasonNoSpace, message: what + " cannot be written: the volume of " + d.Identity.Pod + " is full or fails", remedy: d.resize(v1alpha1.VolumeBackup)}
+		return &refusal{
+			reason:  rules.ReasonNoSpace,
+			message: what + " cannot be written: the volume of " + d.Identity.Pod + " is full or fails",
+			remedy:  d.resize(v1alpha1.VolumeBackup),
+		}
 	}
 	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), j.set.ID, "*"), " | ")
-	return &refusal{reason: rules.ReasonBackupFailed, message: what + " fails: " + cause, remedy: "read the error log: " + advice.For(d.Config.Namespace, d.Config.Name).Logs()}
+	return &refusal{
+		reason:  rules.ReasonBackupFailed,
+		message: what + " fails: " + cause,
+		remedy:  "read the error log: " + advice.For(d.Config.Namespace, d.Config.Name).Logs(),
+	}
 }
 
 func kindLabel(k chain.Kind) string { return strings.ToLower(string(k)) }

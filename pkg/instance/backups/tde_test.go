@@ -38,7 +38,10 @@ func (w *sealed) encrypted(count int) {
 }
 
 func (w *sealed) keysWhere(condition string) (count int) {
-	_, _ = fmt.Sscan(w.primary().ask("SELECT COUNT(*) FROM sys.dm_database_encryption_keys WHERE database_id > 4 AND "+condition), &count)
+	_, _ = fmt.Sscan(
+		w.primary().ask("SELECT COUNT(*) FROM sys.dm_database_encryption_keys WHERE database_id > 4 AND "+condition),
+		&count,
+	)
 	return count
 }
 
@@ -74,7 +77,9 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		w.newest()
 		n.start()
 		moments := w.writeFor(time.Minute, "orders")[:1]
-		certificates := func() string { return n.ask("SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'") }
+		certificates := func() string {
+			return n.ask("SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'")
+		}
 		if w.keysWhere("1 = 1") > 0 || n.sent("CREATE LOGIN ["+tsql.EncryptionLogin) > 0 || certificates() != "1" {
 			w.t.Fatalf("before the approval: %s certificates, %+v", certificates(), w.progress())
 		}
@@ -98,7 +103,10 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		w.wantData("orders", "FFF") // the third follows the rotation
 		w.wantData("plain", "F")
 		w.noProblem()
-		if certificates() != "2" || w.keysWhere("1 = 1") != 2 || n.leftovers("orders", "orders2") != "0" || n.sent("ENCRYPTION (") > 0 {
+		if certificates() != "2" ||
+			w.keysWhere("1 = 1") != 2 ||
+			n.leftovers("orders", "orders2") != "0" ||
+			n.sent("ENCRYPTION (") > 0 {
 			w.t.Errorf("%s certificates, %s leftovers", certificates(), n.leftovers("orders", "orders2"))
 		}
 	})
@@ -115,7 +123,10 @@ func TestTDE_AFullBackupDuringTheScanDoesNotCount(t *testing.T) {
 		}
 		w.encrypted(1)
 		fulls := slices.DeleteFunc(w.sets("orders"), func(s chain.Set) bool { return s.Kind != chain.Full })
-		if len(fulls) != 3 || !fulls[1].PartlyTDE || fulls[2].PartlyTDE || !strings.EqualFold(fulls[2].TDE, w.declared.Certificate) {
+		if len(fulls) != 3 ||
+			!fulls[1].PartlyTDE ||
+			fulls[2].PartlyTDE ||
+			!strings.EqualFold(fulls[2].TDE, w.declared.Certificate) {
 			w.t.Errorf("%+v", fulls)
 		}
 	})
@@ -156,7 +167,12 @@ func (w *sealed) stopAfter(text string) {
 
 func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 	for _, text := range []string{
-		"CREATE LOGIN [" + tsql.EncryptionLogin, "GRANT CONTROL", "CREATE DATABASE ENCRYPTION KEY", "DROP LOGIN", "SET ENCRYPTION ON", "ALTER DATABASE ENCRYPTION KEY",
+		"CREATE LOGIN [" + tsql.EncryptionLogin,
+		"GRANT CONTROL",
+		"CREATE DATABASE ENCRYPTION KEY",
+		"DROP LOGIN",
+		"SET ENCRYPTION ON",
+		"ALTER DATABASE ENCRYPTION KEY",
 	} {
 		for name, replicas := range map[string]int{"restart": 0, "failover": 2} {
 			t.Run(name+" after "+text, func(t *testing.T) {
@@ -174,7 +190,8 @@ func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 					w.encrypted(1)
 					time.Sleep(time.Minute)
 					if now, before := w.primary().leftovers("orders"), old.leftovers(); now != "0" || before != "0" {
-						w.t.Errorf("%s logins and users are left on the primary, and %s on the server that was stopped", now, before)
+						w.t.Errorf("%s logins and users are left on the primary, and %s on the server that was stopped",
+							now, before)
 					}
 				})
 			})
@@ -190,7 +207,9 @@ func TestTDE_CreatesOneCertificateDespiteAStop(t *testing.T) {
 				w.stopAfter(text)
 				w.begin()
 				time.Sleep(time.Minute)
-				if got := w.primary().ask("SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'"); got != "1" {
+				if got := w.primary().ask(
+					"SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'",
+				); got != "1" {
 					w.t.Errorf("%s certificates", got)
 				}
 			})
@@ -202,11 +221,14 @@ func TestTDE_ATriggerGainsNoRightOutsideOfItsDatabase(t *testing.T) {
 	inSealedWorld(t, 0, func(w *sealed) {
 		w.declared.Databases = []string{"*"}
 		n := w.ready("noting", "other", "reaching", "trusted")
-		const events = " ON DATABASE FOR CREATE_USER, DROP_USER, CREATE_DATABASE_ENCRYPTION_KEY, ALTER_DATABASE_ENCRYPTION_KEY AS "
+		const events = " ON DATABASE FOR CREATE_USER, DROP_USER, CREATE_DATABASE_ENCRYPTION_KEY, " +
+			"ALTER_DATABASE_ENCRYPTION_KEY AS "
 		trigger := func(database, text string) {
 			n.sql("USE " + database + "; EXEC (" + tsql.Literal("CREATE TRIGGER mine"+text) + ")")
 		}
-		trigger("noting", events+"INSERT dbo.t VALUES (IS_SRVROLEMEMBER(N'sysadmin') + HAS_PERMS_BY_NAME(NULL, NULL, N'CONTROL SERVER') + HAS_DBACCESS(N'other'))")
+		trigger("noting",
+			events+"INSERT dbo.t VALUES (IS_SRVROLEMEMBER(N'sysadmin') + HAS_PERMS_BY_NAME(NULL, NULL, "+
+				"N'CONTROL SERVER') + HAS_DBACCESS(N'other'))")
 		trigger("reaching", " ON DATABASE FOR CREATE_DATABASE_ENCRYPTION_KEY AS INSERT other.dbo.t VALUES (1)")
 		trigger("trusted", events+"INSERT dbo.t VALUES (1)")
 		n.sql(tsql.SetTrustworthy("trusted", true))
@@ -217,10 +239,14 @@ func TestTDE_ATriggerGainsNoRightOutsideOfItsDatabase(t *testing.T) {
 		w.pending("reaching", `access the database "other"`, true)
 		w.pending("trusted", "TRUSTWORTHY", true)
 		// Three steps create and drop the user, and two of them change the key.
-		if got := n.ask("SELECT CONCAT(COUNT(*), ' runs, ', SUM(v), ' rights') FROM noting.dbo.t"); got != "8 runs, 0 rights" {
+		if got := n.ask(
+			"SELECT CONCAT(COUNT(*), ' runs, ', SUM(v), ' rights') FROM noting.dbo.t",
+		); got != "8 runs, 0 rights" {
 			w.t.Errorf("the trigger has noted %s", got)
 		}
-		if rows := n.ask("SELECT (SELECT COUNT(*) FROM other.dbo.t) + (SELECT COUNT(*) FROM trusted.dbo.t)"); rows != "0" || n.leftovers("noting", "reaching", "trusted") != "0" {
+		if rows := n.ask(
+			"SELECT (SELECT COUNT(*) FROM other.dbo.t) + (SELECT COUNT(*) FROM trusted.dbo.t)",
+		); rows != "0" || n.leftovers("noting", "reaching", "trusted") != "0" {
 			w.t.Errorf("triggers have written %s rows, or a user is left", rows)
 		}
 	})
@@ -248,7 +274,8 @@ func TestTDE_ManyDatabasesThatFailDoNotStarveAnother(t *testing.T) {
 		for i := range 20 { // more than there are rounds in the pause after a failure
 			name := fmt.Sprintf("failing%02d", i)
 			w.create(name)
-			w.primary().sql("USE " + name + "; EXEC (N'CREATE TRIGGER mine ON DATABASE FOR CREATE_USER AS INSERT dbo.t VALUES (1)')")
+			w.primary().sql("USE " + name +
+				"; EXEC (N'CREATE TRIGGER mine ON DATABASE FOR CREATE_USER AS INSERT dbo.t VALUES (1)')")
 			w.primary().sql(tsql.SetTrustworthy(name, true))
 		}
 		w.create("orders")
@@ -299,7 +326,9 @@ func TestTDE_AThirdRotationWaitsForALogBackup(t *testing.T) {
 func TestTDE_ALockThatIsHeldNeedsNoPerson(t *testing.T) {
 	inSealedWorld(t, 0, func(w *sealed) {
 		w.declared.Databases = []string{"orders"}
-		w.ready("orders").once("CREATE DATABASE ENCRYPTION KEY", func(error) error { return &ag.Error{Kind: ag.ErrMsg, Number: 33116, All: []int32{33116}} })
+		w.ready("orders").once("CREATE DATABASE ENCRYPTION KEY", func(error) error {
+			return &ag.Error{Kind: ag.ErrMsg, Number: 33116, All: []int32{33116}}
+		})
 		w.approve()
 		w.pending("orders", "waits for a lock", false)
 		w.encrypted(1)

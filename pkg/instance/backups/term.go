@@ -21,11 +21,16 @@ import (
 // openPatience is how long a term waits for its databases to open. Only the manifests connect one that opens later.
 const openPatience = 30 * time.Second
 
-// beginTerm reads where the databases stood at the promotion, and puts the term document into the spool. No backup of the group's
-// databases begins before that. It does not need the store, because a later reading could be from after another recovery.
+// beginTerm reads where the databases stood at the promotion, and puts the term document into the spool.
+// No backup of the group's databases begins before that. It does not need the store, because a later
+// reading could be from after another recovery.
 func (d *duty) beginTerm() {
 	office := d.standing.office
-	if office.Epoch == 0 || office.Epoch == d.term.Epoch || !d.scanned || !d.mayBegin(chain.Log, true) || !d.isDue(&d.termStart) {
+	if office.Epoch == 0 ||
+		office.Epoch == d.term.Epoch ||
+		!d.scanned ||
+		!d.mayBegin(chain.Log, true) ||
+		!d.isDue(&d.termStart) {
 		return
 	}
 	patient := d.mono()-d.standing.officeAt < openPatience
@@ -39,7 +44,8 @@ func (d *duty) beginTerm() {
 			if errors.Is(err, errNotReady) {
 				return
 			}
-			d.trouble("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion", "", err)
+			d.trouble("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion",
+				"", err)
 			if err != nil {
 				d.termStart.next = d.mono() + rules.FirstPause
 				return
@@ -68,8 +74,11 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 		found, err := rows(ctx, c, tsql.TermStart())
 		for _, row := range found {
 			db := rules.Opened{
-				Name: row.Text("name"), Family: setrow.GUID(row, "family"), Fork: setrow.GUID(row, "fork"),
-				Recovery: setrow.LSN(row, "start_lsn"), NextLog: setrow.LSN(row, "next_log"),
+				Name:     row.Text("name"),
+				Family:   setrow.GUID(row, "family"),
+				Fork:     setrow.GUID(row, "fork"),
+				Recovery: setrow.LSN(row, "start_lsn"),
+				NextLog:  setrow.LSN(row, "next_log"),
 			}
 			opened = append(opened, db)
 			if db.Fork == "" && patient {
@@ -83,7 +92,9 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 	}
 	if d.HasLease() {
 		record := d.deps.LeaseState().Record
-		if record == nil || record.Epoch != backup.LeaseEpoch(term.Epoch) || (patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
+		if record == nil ||
+			record.Epoch != backup.LeaseEpoch(term.Epoch) ||
+			(patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
 			return term, errNotReady
 		}
 		if d.Omit.Has("succession") {
@@ -99,8 +110,8 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 	return term, nil
 }
 
-// fromRecord completes a term with what the Lease has recorded before its promotion, and before the earlier ones. A manual promotion
-// or one by an older release has no such note.
+// fromRecord completes a term with what the Lease has recorded before its promotion, and before the earlier ones. A
+// manual promotion or one by an older release has no such note.
 func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) chain.Term {
 	inArchive := func(epoch int64) int64 {
 		if epoch == 0 {
@@ -120,8 +131,12 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 			continue
 		}
 		term.Earlier = append(term.Earlier, chain.Term{
-			Epoch: inArchive(start.Epoch), PreviousEpoch: inArchive(start.Previous), Since: start.At, Replica: start.Replica,
-			Forced: start.Forced, Databases: origin.Databases(opened),
+			Epoch:         inArchive(start.Epoch),
+			PreviousEpoch: inArchive(start.Previous),
+			Since:         start.At,
+			Replica:       start.Replica,
+			Forced:        start.Forced,
+			Databases:     origin.Databases(opened),
 		})
 	}
 	term.Databases = own.Databases(opened)
@@ -131,8 +146,9 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 // lastTermTimeout bounds how long a slow store delays the first backups of a primary without a Lease.
 const lastTermTimeout = 5 * time.Second
 
-// fromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the instance manager cannot
-// tell whether it lost commits. If it began a recovery fork, the first log backup shows which backups of the last term it continues.
+// fromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the instance
+// manager cannot tell whether it lost commits. If it began a recovery fork, the first log backup shows which backups of
+// the last term it continues.
 func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Archive, opened []rules.Opened) chain.Term {
 	origin := rules.Origin{Again: term.PreviousEpoch != 0}
 	if !origin.Again && a != nil {

@@ -41,7 +41,10 @@ func TestPrimary_ThatIsPromotedAgainNeedsNoPositions(t *testing.T) {
 		moments := w.writeFor(90*time.Second, "orders")
 		n.stop()
 		w.record.Epoch++
-		w.record.Notes.Succession = ag.Succession{Epoch: 2, Starts: []ag.TermStart{{Epoch: 2, Previous: 1, Again: true}}}
+		w.record.Notes.Succession = ag.Succession{
+			Epoch:  2,
+			Starts: []ag.TermStart{{Epoch: 2, Previous: 1, Again: true}},
+		}
 		n.start()
 		w.caughtUp(2 * time.Minute)
 		w.wantData("orders", "F")

@@ -23,14 +23,27 @@ import (
 // prove runs one step of a restore test on a node, with the node's real backups.
 func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof) (a ag.TaskAnswer) {
 	n.w.t.Helper()
-	p := restoretest.New(n.server, restoretest.Deps{Testable: n.Testable, Databases: n.Databases, Recheck: n.Recheck, BackUpLog: n.BackUpLog})
+	p := restoretest.New(n.server, restoretest.Deps{
+		Testable:  n.Testable,
+		Databases: n.Databases,
+		Recheck:   n.Recheck,
+		BackUpLog: n.BackUpLog,
+	})
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	rounds.Go(func() { p.Rounds(ctx) })
 	defer func() { cancel(); rounds.Wait() }()
-	task := ag.Task{ID: "proof", Kind: ag.TaskProof, Proof: &ag.ProofTask{Step: step, Marker: marker, Databases: databases}}
-	n.w.until("the step "+string(step), 10*time.Minute, func() bool { a = p.Ask(task); return a.State != ag.TaskRunning })
-	if again := p.Ask(task); a.State == ag.TaskDone && (again.State != ag.TaskDone || !slices.Equal(again.Proofs, a.Proofs)) {
+	task := ag.Task{
+		ID:    "proof",
+		Kind:  ag.TaskProof,
+		Proof: &ag.ProofTask{Step: step, Marker: marker, Databases: databases},
+	}
+	n.w.until("the step "+string(step), 10*time.Minute, func() bool {
+		a = p.Ask(task)
+		return a.State != ag.TaskRunning
+	})
+	if again := p.Ask(task); a.State == ag.TaskDone &&
+		(again.State != ag.TaskDone || !slices.Equal(again.Proofs, a.Proofs)) {
 		n.w.t.Errorf("the answer is not repeated: %+v", again)
 	}
 	return a
@@ -55,7 +68,8 @@ func (n *node) restoreLatest(database, name string) {
 			statement = strings.Replace(statement, "LOG", "DATABASE", 1)
 			files, _ := n.try("RESTORE FILELISTONLY FROM DISK = " + tsql.Literal(file))
 			for i, f := range files[0].All() {
-				statement += fmt.Sprintf(", MOVE %s TO N'/var/opt/mssql/data/copy_%x_%d'", tsql.Literal(f.Text("LogicalName")), name, i)
+				statement += fmt.Sprintf(", MOVE %s TO N'/var/opt/mssql/data/copy_%x_%d'",
+					tsql.Literal(f.Text("LogicalName")), name, i)
 			}
 		}
 		n.sql(statement)
@@ -72,12 +86,18 @@ func TestProof_PassesOnlyAnIntactCopyWithTheNewestMarker(t *testing.T) {
 		w.begin()
 		w.caughtUp(time.Minute)
 		time.Sleep(time.Minute)
-		if found := n.prove(ag.ProofList, ""); len(found.Testable) != 3 || found.Testable[0].Bytes == 0 || found.TotalDatabases < 3 {
+		if found := n.prove(ag.ProofList, ""); len(found.Testable) != 3 ||
+			found.Testable[0].Bytes == 0 ||
+			found.TotalDatabases < 3 {
 			w.t.Fatalf("testable: %+v", found)
 		}
 		all := []backup.Proof{{Name: odd}, {Name: "simple"}, {Name: "frozen"}}
 		for _, marker := range []string{"first", "second"} {
-			if a := n.prove(ag.ProofMark, marker, all...); !slices.Equal(a.Proofs, []backup.Proof{{Name: odd, Marked: true}, all[1], all[2]}) {
+			if a := n.prove(ag.ProofMark, marker, all...); !slices.Equal(a.Proofs, []backup.Proof{
+				{Name: odd, Marked: true},
+				all[1],
+				all[2],
+			}) {
 				w.t.Fatalf("marks: %+v, %v", a.Proofs, a.Error)
 			}
 			n.restoreLatest(odd, marker+odd)
@@ -85,15 +105,20 @@ func TestProof_PassesOnlyAnIntactCopyWithTheNewestMarker(t *testing.T) {
 		n.restoreLatest(odd, "damaged")
 		n.restoreLatest("simple", "plain")
 		n.fault("'damage', @database = 'damaged', @on = 1")
-		a := n.prove(ag.ProofCheck, "second", backup.Proof{Name: "damaged", Marked: true}, backup.Proof{Name: "first" + odd, Marked: true},
-			backup.Proof{Name: "missing"}, backup.Proof{Name: "plain", Marked: true}, backup.Proof{Name: "plain"}, backup.Proof{Name: "second" + odd, Marked: true})
+		a := n.prove(ag.ProofCheck, "second", backup.Proof{Name: "damaged", Marked: true}, backup.Proof{
+			Name:   "first" + odd,
+			Marked: true,
+		},
+			backup.Proof{Name: "missing"}, backup.Proof{Name: "plain", Marked: true}, backup.Proof{Name: "plain"},
+			backup.Proof{Name: "second" + odd, Marked: true})
 		want := []string{"DBCC CHECKDB: Msg 8928", "marker: ", "DBCC CHECKDB: Msg ", "marker: ", "", ""}
 		if !slices.EqualFunc(a.Proofs, want, func(p backup.Proof, want string) bool {
 			return strings.HasPrefix(p.Failure, want) && (want == "") == (p.Failure == "")
 		}) {
 			w.t.Errorf("checks: %+v, %v", a.Proofs, a.Error)
 		}
-		if a := n.prove(ag.ProofMark, "third", backup.Proof{Name: "gone"}); a.State != ag.TaskFailed || !strings.HasPrefix(a.Error.Error(), "gone: marker: ") {
+		if a := n.prove(ag.ProofMark, "third", backup.Proof{Name: "gone"}); a.State != ag.TaskFailed ||
+			!strings.HasPrefix(a.Error.Error(), "gone: marker: ") {
 			w.t.Errorf("a dropped database: %+v", a)
 		}
 	})
@@ -108,7 +133,8 @@ func TestProof_OnlyThePrimaryListsDatabases(t *testing.T) {
 			w.t.Errorf("a secondary: %+v", a)
 		}
 		time.Sleep(time.Minute)
-		if a := w.nodes[0].prove(ag.ProofMark, "m", backup.Proof{Name: "orders"}); len(a.Proofs) != 1 || !a.Proofs[0].Marked {
+		if a := w.nodes[0].prove(ag.ProofMark, "m", backup.Proof{Name: "orders"}); len(a.Proofs) != 1 ||
+			!a.Proofs[0].Marked {
 			w.t.Errorf("the primary: %+v, %v", a.Proofs, a.Error)
 		}
 	})

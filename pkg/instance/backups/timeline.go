@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	// timelinePause is the least time between two listings of the archive, and timelineShare keeps them to one part in so many of the
-	// time, up to a pause of timelineAge. The port has no authentication, so this bounds what callers can cause.
+	// timelinePause is the least time between two listings of the archive, and timelineShare keeps them
+	// to one part in so many of the time, up to a pause of timelineAge. The port has no authentication,
+	// so this bounds what callers can cause.
 	timelinePause = 5 * time.Second
 	timelineShare = 10
 	// timelineAge is for how long a timeline answers. Only a new listing shows that a backup was deleted.
@@ -34,7 +35,8 @@ type timelineCache struct {
 	archive *archive.Archive
 	text    []byte
 	err     error
-	// listing is closed when the listing that is underway ends. None begins before next, and one is needed from stale on.
+	// listing is closed when the listing that is underway ends. None begins before next, and one is
+	// needed from stale on.
 	listing     chan struct{}
 	next, stale time.Duration
 	// database is the name for which text was listed, or empty for all, and expires is when it stops answering.
@@ -116,14 +118,16 @@ func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 func (k *Scheduler) whyNoArchive() string {
 	switch s := k.Summary(); {
 	case s != nil && s.Mode != backup.ModeManaged:
-		return spool.ErrNoStore.Error() + ", or the pod has not got it yet, which takes about a minute after a change or a recovery"
+		return spool.ErrNoStore.Error() +
+			", or the pod has not got it yet, which takes about a minute after a change or a recovery"
 	case s != nil && len(s.Problems) > 0:
 		return s.Problems[0].Message
 	}
 	return "the instance manager has not opened the archive yet"
 }
 
-// listTimeline begins a listing if one is needed and allowed. It returns the channel of the one that is underway, or nil.
+// listTimeline begins a listing if one is needed and allowed. It returns the channel of the one that is
+// underway, or nil.
 func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	c, began := &k.timeline, k.mono()
 	c.mu.Lock()

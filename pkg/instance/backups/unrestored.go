@@ -41,7 +41,8 @@ func (d *duty) noteUnrestored(c *chore) {
 			case earlier == "":
 				delete(d.troubles, reasonUnrestored)
 			default:
-				d.trouble(reasonUnrestored, backup.SeverityNote, own.Name+" has none of the databases that the store has from an earlier server of that name",
+				d.trouble(reasonUnrestored, backup.SeverityNote,
+					own.Name+" has none of the databases that the store has from an earlier server of that name",
 					"if you need them, create a server with --restore-from and --restore-archive", errors.New(earlier))
 			}
 		}

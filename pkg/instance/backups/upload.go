@@ -22,11 +22,13 @@ import (
 )
 
 const (
-	// logUploads files of logs and those of the data backups go to the store at the same time, so a large one holds up no log.
+	// logUploads files of logs and those of the data backups go to the store at the same time, so a large
+	// one holds up no log.
 	logUploads = 4
 	// storeTimeout limits work that consists of a few small requests.
 	storeTimeout = 5 * time.Minute
-	// longestStall ends an upload that does not advance. It is long, because a store shows no progress while it joins the parts.
+	// longestStall ends an upload that does not advance. It is long, because a store shows no progress
+	// while it joins the parts.
 	longestStall = 48 * time.Hour
 )
 
@@ -39,7 +41,8 @@ type catalog struct {
 	storeFailure rules.Failure
 	open         chore
 
-	// term is the one in which the group's databases are backed up now, and forced the newest that began with a forced failover.
+	// term is the one in which the group's databases are backed up now, and forced the newest that began
+	// with a forced failover.
 	term               chain.Term
 	forced             *chain.Term
 	termStart, termPut chore
@@ -102,7 +105,10 @@ func (d *duty) storeWorks() {
 
 // storeIsOurs reports whether the store works, has all terms, and shows no other writer.
 func (d *duty) storeIsOurs() bool {
-	return d.opened && !d.storeFailure.Failing() && len(d.terms) == 0 && (d.Config.Group == "" || d.term.Epoch == d.standing.office.Epoch)
+	return d.opened &&
+		!d.storeFailure.Failing() &&
+		len(d.terms) == 0 &&
+		(d.Config.Group == "" || d.term.Epoch == d.standing.office.Epoch)
 }
 
 // useStore starts the work with the store, in its order: the archive, terms, and then sets.
@@ -133,8 +139,13 @@ func (d *duty) openArchive() {
 	}
 	own := d.own
 	info := archive.Info{
-		ID: d.policy.Archive, Kind: d.Config.Kind, Namespace: d.Config.Namespace, Name: d.Config.Name, UID: d.Config.UID,
-		Created: d.now(), Release: version.Get().Version,
+		ID:        d.policy.Archive,
+		Kind:      d.Config.Kind,
+		Namespace: d.Config.Namespace,
+		Name:      d.Config.Name,
+		UID:       d.Config.UID,
+		Created:   d.now(),
+		Release:   version.Get().Version,
 	}
 	d.start(&d.open, 0, storeTimeout, func(ctx context.Context) func() {
 		a, err := archive.Create(ctx, own.Store, info)
@@ -242,7 +253,8 @@ func (d *duty) upload(e *entry) {
 			}
 		})
 		if err != nil && !stall.Stop() {
-			err = fmt.Errorf("the upload of a backup of %s has not advanced for %s; check the volume of %s", set.Database, humanize.Age(longestStall), d.Identity.Pod)
+			err = fmt.Errorf("the upload of a backup of %s has not advanced for %s; check the volume of %s",
+				set.Database, humanize.Age(longestStall), d.Identity.Pod)
 		}
 		return func() {
 			certified()
@@ -272,7 +284,8 @@ func (d *duty) store(
 		}
 		file.Key = key
 		set.Files = []chain.File{file}
-		d.LogOnce("backups: manifests in the spool", d.save(*set)) // so that a later run does not write the object again
+		// so that a later run does not write the object again
+		d.LogOnce("backups: manifests in the spool", d.save(*set))
 	}
 	set.MAC = macOf(a, manifestKey, *set)
 	err := a.PutSet(ctx, *set)
@@ -298,7 +311,8 @@ func (d *duty) uploaded(e *entry, err error) {
 		d.drop(e)
 		d.failures.WithLabelValues(kindLabel(e.set.Kind), "SpoolFileLost").Inc()
 		d.Log.Warn("Backup has vanished from the spool", "database", e.set.Database, "set", e.set.ID)
-		d.answer(e.request, chain.Set{}, fmt.Errorf("the backup of %s has vanished from the spool: %w", e.set.Database, err))
+		d.answer(e.request, chain.Set{},
+			fmt.Errorf("the backup of %s has vanished from the spool: %w", e.set.Database, err))
 	case ofStore && e.set.Kind == chain.Log:
 		d.storeFailed(kindLabel(e.set.Kind), err)
 	default:
@@ -317,7 +331,8 @@ func (d *duty) stored(set chain.Set) {
 	d.timeline.outdate()
 	if set.Kind != chain.Log {
 		d.fullTaken = d.fullTaken || set.Kind == chain.Full
-		d.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID, "bytes", set.Bytes())
+		d.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID, "bytes",
+			set.Bytes())
 	}
 	db := d.databaseOf(set)
 	if db == nil {
@@ -329,7 +344,8 @@ func (d *duty) stored(set chain.Set) {
 	if db.tail != nil {
 		db.tail.Add(set)
 		db.uses.Add(set)
-		if s := &db.span; (set.Kind == chain.Log && (!s.Extend(set) || s.read.busy)) || (db.tail.Log != nil && s.Until.Before(db.tail.Log.End)) {
+		if s := &db.span; (set.Kind == chain.Log && (!s.Extend(set) || s.read.busy)) ||
+			(db.tail.Log != nil && s.Until.Before(db.tail.Log.End)) {
 			s.wanted = true
 		}
 		d.enterTail(db)

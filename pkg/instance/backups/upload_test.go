@@ -23,7 +23,13 @@ type crawling struct {
 	canceled, aborted, kept atomic.Bool
 }
 
-func (c *crawling) Upload(ctx context.Context, key string, from io.ReaderAt, size int64, progress store.Progress) error {
+func (c *crawling) Upload(
+	ctx context.Context,
+	key string,
+	from io.ReaderAt,
+	size int64,
+	progress store.Progress,
+) error {
 	if strings.HasSuffix(key, ".bak") && c.began.CompareAndSwap(nil, new(time.Now())) {
 		for hour := range int64(80) {
 			if c.stalls {
@@ -59,7 +65,8 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 				w.begin()
 				time.Sleep(73 * time.Hour)
 				if c.canceled.Load() != stalls || (!stalls && (c.aborted.Load() || !c.kept.Load())) {
-					w.t.Errorf("canceled: %t; aborted by the retention: %t, spared: %t", c.canceled.Load(), c.aborted.Load(), c.kept.Load())
+					w.t.Errorf("canceled: %t; aborted by the retention: %t, spared: %t",
+						c.canceled.Load(), c.aborted.Load(), c.kept.Load())
 				}
 			})
 		})

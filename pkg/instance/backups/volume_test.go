@@ -27,7 +27,10 @@ const (
 
 // sized has servers that back up 200 MiB a second.
 func sized(replicas int, ratio float64) setup {
-	return setup{replicas: replicas, engine: engine.Config{BackupRatio: ratio, Timings: engine.Timings{BackupGigabyte: 5120 * time.Millisecond}}}
+	return setup{
+		replicas: replicas,
+		engine:   engine.Config{BackupRatio: ratio, Timings: engine.Timings{BackupGigabyte: 5120 * time.Millisecond}},
+	}
 }
 
 // createLarge creates the database orders. The sizes are in GiB.
@@ -46,7 +49,8 @@ func (w *world) createLarge(size, volume int64) *node {
 // load writes log and changes pages, at rates in MiB a second. With open = 1 it is one transaction.
 func (n *node) load(log, pages int, lasts time.Duration, open int) {
 	n.w.t.Helper()
-	n.sql(fmt.Sprintf("EXEC mssqlsim.load N'orders', %d, %d, %d, @modifies = %d, @every = 10", log*mb, lasts/time.Second, open, pages*mb))
+	n.sql(fmt.Sprintf("EXEC mssqlsim.load N'orders', %d, %d, %d, @modifies = %d, @every = 10",
+		log*mb, lasts/time.Second, open, pages*mb))
 }
 
 // onVolume moves the spool to the volume in memory, if the server has one.

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// WatchedSite returns the site for plans and restores. When one of them lists the backups of a database or cannot use a file, the
-// scheduler reads that database again, so that the two cannot disagree.
+// WatchedSite returns the site for plans and restores. When one of them lists the backups of a database or cannot use a
+// file, the scheduler reads that database again, so that the two cannot disagree.
 func (k *Scheduler) WatchedSite() *spool.Site {
 	ports := k.site.Ports
 	ports.Connect = func(place backup.Location, c backup.Credentials) (spool.Remote, error) {
@@ -25,7 +25,10 @@ func (k *Scheduler) WatchedSite() *spool.Site {
 				}
 			})
 		}
-		return spool.Remote{Store: watchedStore{Store: remote.Store, recheck: recheck}, Mover: watchedMover{Mover: remote.Mover, recheck: recheck}}, err
+		return spool.Remote{
+			Store: watchedStore{Store: remote.Store, recheck: recheck},
+			Mover: watchedMover{Mover: remote.Mover, recheck: recheck},
+		}, err
 	}
 	return &spool.Site{Ports: ports, Commands: k.site.Commands}
 }

@@ -26,12 +26,17 @@ func (w *world) expand(limit string) (free int64) {
 	free = spec.MaxSize.Value()
 	for _, n := range w.nodes {
 		used, size := n.files.Space()
-		claim, q := &corev1.PersistentVolumeClaim{}, corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(size, resource.BinarySI)}
+		claim, q := &corev1.PersistentVolumeClaim{}, corev1.ResourceList{
+			corev1.ResourceStorage: *resource.NewQuantity(size, resource.BinarySI),
+		}
 		claim.Spec.Resources.Requests = q
 		claim.Status.Capacity = q
 		free = min(free, size-used)
 		volumes = append(volumes, disks.Volume{
-			Spec: spec, Claim: claim, Needed: n.summary().NeededSizes["data"], Use: &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
+			Spec:   spec,
+			Claim:  claim,
+			Needed: n.summary().NeededSizes["data"],
+			Use:    &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
 		})
 	}
 	size := disks.Wanted(spec, volumes)
@@ -56,7 +61,9 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 				w.t.Fatalf("no %s: %+v", step, w.primary().summary())
 			}
 		}
-		for end := time.Now().Add(week); time.Now().Before(end); time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(time.Minute))) {
+		for end := time.Now().Add(week); time.Now().Before(end); time.Sleep(
+			time.Until(time.Now().Truncate(time.Minute).Add(time.Minute)),
+		) {
 			leastFree = min(leastFree, w.expand("3640Gi"))
 			switch now := time.Now().UTC(); now.Format("Mon 15:04") {
 			case "Sun 02:30":
@@ -74,14 +81,17 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 				moments = append(moments, w.write("orders"))
 			}
 		}
-		w.until("the last log backup", 10*time.Minute, func() bool { return w.primary().summary().Until.After(moments[len(moments)-1]) })
+		w.until("the last log backup", 10*time.Minute, func() bool {
+			return w.primary().summary().Until.After(moments[len(moments)-1])
+		})
 		w.noProblem()
 		w.wantData("orders", "FDFDDDDD")
 		w.wantNoHole("orders")
 		w.restorable("orders", moments...)
 		for _, n := range w.nodes {
 			used, size := n.files.Space()
-			w.t.Logf("%s: %d data backups begun, %d of %d GiB used at the end, at least %d GiB free", n.name, n.sent("BACKUP DATABASE [orders]"), used/gb, size/gb, leastFree/gb)
+			w.t.Logf("%s: %d data backups begun, %d of %d GiB used at the end, at least %d GiB free",
+				n.name, n.sent("BACKUP DATABASE [orders]"), used/gb, size/gb, leastFree/gb)
 			if n.files.Refused() > 0 || leastFree < gb {
 				w.t.Errorf("%d writes had no space", n.files.Refused())
 			}
@@ -99,7 +109,13 @@ func (w *world) wantNoHole(database string) {
 	var first time.Time
 	for _, s := range sets {
 		if s.Kind != chain.Log {
-			w.t.Logf("%s %s: %d GiB in %s", s.Start.UTC().Format("Mon 15:04"), s.Kind, s.Bytes()/gb, s.Finish.Sub(s.Start).Round(time.Minute))
+			w.t.Logf(
+				"%s %s: %d GiB in %s",
+				s.Start.UTC().Format("Mon 15:04"),
+				s.Kind,
+				s.Bytes()/gb,
+				s.Finish.Sub(s.Start).Round(time.Minute),
+			)
 		}
 		if s.Kind == chain.Full && first.IsZero() {
 			first = s.Finish
@@ -114,7 +130,8 @@ func (w *world) wantNoHole(database string) {
 		w.t.Fatal(problems, err)
 	}
 	windows := timeline.Databases[0].Windows
-	if w.t.Logf("%d backups, restorable: %v", len(sets), windows); len(windows) != 1 || windows[0].From.After(first.Add(time.Second)) {
+	if w.t.Logf("%d backups, restorable: %v", len(sets), windows); len(windows) != 1 ||
+		windows[0].From.After(first.Add(time.Second)) {
 		w.t.Error("there is a hole")
 	}
 }

@@ -39,7 +39,8 @@ import (
 
 const archiveID = "ag1-test01"
 
-// world is simulated servers with their schedulers and one store, in virtual time. It begins on Saturday, 1 January 2000, at midnight.
+// world is simulated servers with their schedulers and one store, in virtual time. It begins on Saturday,
+// 1 January 2000, at midnight.
 // The test plays the controller and the other loops of the instance managers.
 type world struct {
 	t     *testing.T
@@ -98,8 +99,13 @@ func inWorld(t *testing.T, s setup, scenario func(w *world)) {
 		w := &world{t: t, setup: s, store: storetest.New(), acknowledged: map[string][]time.Time{}}
 		w.net = &network{hosts: map[string]*host{}, links: map[linkEnd]linkEnd{}}
 		w.policy = &backup.Policy{
-			Mode: backup.ModeManaged, Store: backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: "https://" + storetest.Host}}, Archive: archiveID,
-			Full: "0 1 * * 0", Differential: "0 1 * * 1-6", LogIntervalSeconds: 60, RetentionDays: 30,
+			Mode:               backup.ModeManaged,
+			Store:              backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: "https://" + storetest.Host}},
+			Archive:            archiveID,
+			Full:               "0 1 * * 0",
+			Differential:       "0 1 * * 1-6",
+			LogIntervalSeconds: 60,
+			RetentionDays:      30,
 		}
 		w.credentials.For = w.policy.Store
 		for i := range max(1, s.replicas) {
@@ -128,7 +134,8 @@ func (w *world) end() {
 	}
 	if w.t.Failed() {
 		for _, s := range w.sets("orders") {
-			w.t.Logf("%s %.1s %s–%s forks %.4s–%.4s at %s, epoch %d after %d from %s", s.Start.Format(time.TimeOnly), s.Kind, s.FirstLSN, s.LastLSN,
+			w.t.Logf("%s %.1s %s–%s forks %.4s–%.4s at %s, epoch %d after %d from %s",
+				s.Start.Format(time.TimeOnly), s.Kind, s.FirstLSN, s.LastLSN,
 				s.FirstFork, s.LastFork, s.ForkPointLSN, s.Epoch, s.PreviousEpoch, s.TermStartLSN)
 		}
 	}
@@ -146,15 +153,20 @@ func (w *world) createGroup() {
 	}
 	var replicas []string
 	for _, n := range w.nodes {
-		n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'", "CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '20990101'",
-			"CREATE ENDPOINT e STATE = STARTED AS TCP (LISTENER_PORT = 5022) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE own)")
-		replicas = append(replicas, fmt.Sprintf("N'%s' WITH (ENDPOINT_URL = N'TCP://%[1]s:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = %s, SEEDING_MODE = AUTOMATIC)", n.name, mode))
+		n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'",
+			"CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '20990101'",
+			"CREATE ENDPOINT e STATE = STARTED AS TCP (LISTENER_PORT = 5022) FOR DATABASE_MIRRORING (ROLE = ALL, "+
+				"AUTHENTICATION = CERTIFICATE own)")
+		replicas = append(replicas, fmt.Sprintf("N'%s' WITH (ENDPOINT_URL = N'TCP://%[1]s:5022', "+
+			"AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = %s, SEEDING_MODE = AUTOMATIC)", n.name, mode))
 	}
 	for _, n := range w.nodes {
 		for _, other := range w.nodes {
 			if peer := tsql.Ident(other.name); other != n {
-				n.sql("CREATE LOGIN "+peer+" WITH PASSWORD = 'P33r;Login'", "CREATE USER "+peer+" FOR LOGIN "+peer, "GRANT CONNECT ON ENDPOINT::e TO "+peer,
-					"CREATE CERTIFICATE "+peer+" AUTHORIZATION "+peer+" FROM BINARY = "+other.ask("SELECT CERTENCODED(CERT_ID('own'))"))
+				n.sql("CREATE LOGIN "+peer+" WITH PASSWORD = 'P33r;Login'",
+					"CREATE USER "+peer+" FOR LOGIN "+peer, "GRANT CONNECT ON ENDPOINT::e TO "+peer,
+					"CREATE CERTIFICATE "+peer+" AUTHORIZATION "+peer+" FROM BINARY = "+
+						other.ask("SELECT CERTENCODED(CERT_ID('own'))"))
 			}
 		}
 	}
@@ -162,9 +174,11 @@ func (w *world) createGroup() {
 	if w.contained {
 		options = "CONTAINED, "
 	}
-	w.nodes[0].sql("CREATE AVAILABILITY GROUP ag1 WITH (" + options + "CLUSTER_TYPE = " + kind + ") FOR REPLICA ON " + strings.Join(replicas, ", "))
+	w.nodes[0].sql("CREATE AVAILABILITY GROUP ag1 WITH (" + options + "CLUSTER_TYPE = " + kind + ") FOR REPLICA ON " +
+		strings.Join(replicas, ", "))
 	for _, n := range w.nodes[1:] {
-		n.sql("ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = "+kind+")", "ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
+		n.sql("ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = "+kind+")",
+			"ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
 	}
 	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{Term: ag.Term{Epoch: 1}}}
 }
@@ -177,7 +191,9 @@ func (w *world) create(names ...string) {
 		if w.replicas > 0 {
 			w.primary().sql(tsql.BackupToNull(name), tsql.AddDatabase("ag1", name))
 			w.until("its copies are synchronized", time.Minute, func() bool {
-				return w.primary().ask("SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2 AND database_id = DB_ID("+tsql.Literal(name)+")") == strconv.Itoa(w.replicas)
+				return w.primary().ask("SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE "+
+					"synchronization_state = 2 AND database_id = DB_ID("+tsql.Literal(name)+
+					")") == strconv.Itoa(w.replicas)
 			})
 		}
 	}
@@ -185,7 +201,10 @@ func (w *world) create(names ...string) {
 
 func (n *node) createOutside(name string) {
 	n.w.t.Helper()
-	n.sql(tsql.CreateDatabase("", name, tsql.NewDatabase{DataFolder: "/var/opt/mssql/data", LogFolder: "/var/opt/mssql/data"}),
+	n.sql(tsql.CreateDatabase("", name, tsql.NewDatabase{
+		DataFolder: "/var/opt/mssql/data",
+		LogFolder:  "/var/opt/mssql/data",
+	}),
 		tsql.SetRecoveryFull(name), "USE "+tsql.Ident(name)+"; CREATE TABLE t (v int)")
 	delete(n.w.acknowledged, name)
 }
@@ -215,7 +234,8 @@ func (n *node) start() {
 	n.stop()
 	n.runs++
 	s, _ := instancetest.NewServer(w.t, n.dir)
-	s.Identity.Pod, s.Run.Nonce, s.Config.Replicas = n.name, fmt.Sprint(n.name, "/", n.runs), s.Config.Replicas[:w.replicas]
+	s.Identity.Pod, s.Run.Nonce, s.Config.Replicas = n.name, fmt.Sprint(n.name, "/", n.runs),
+		s.Config.Replicas[:w.replicas]
 	s.Config.Contained = w.contained
 	s.Omit = ag.OmitRules(w.omit...)
 	s.Peers = peers{w: w}
@@ -237,7 +257,10 @@ func (n *node) start() {
 	}
 	_ = c.Close()
 	started := s.Clock.Now()
-	k := NewScheduler(s, spool.NewSite(n.onVolume(n.ports())), Deps{Busy: func() []string { return nil }, LeaseState: func() lease.State { return n.leaseState(s, started) }})
+	k := NewScheduler(s, spool.NewSite(n.onVolume(n.ports())), Deps{
+		Busy:       func() []string { return nil },
+		LeaseState: func() lease.State { return n.leaseState(s, started) },
+	})
 	if n.hook != nil {
 		k.OnRound("HookFailed", "run the hook", n.hook)
 	}
@@ -384,8 +407,12 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 	if forced || w.noLease {
 		statement = "FORCE_FAILOVER_ALLOW_DATA_LOSS"
 	}
-	to.sql("EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP ag1 " + statement)
-	w.until("the promotion", time.Minute, func() bool { to.seeRole(); return to.server.View.Snapshot().LastRole == ag.RolePrimary })
+	to.sql("EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP ag1 " +
+		statement)
+	w.until("the promotion", time.Minute, func() bool {
+		to.seeRole()
+		return to.server.View.Snapshot().LastRole == ag.RolePrimary
+	})
 	if alive {
 		w.until("the old primary follows", time.Minute, func() bool {
 			_, _ = from.try("ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
@@ -395,7 +422,11 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 	}
 	w.change(func() {
 		epoch := w.record.Epoch + epochs
-		w.record = ag.Authority{Epoch: epoch, LastPrimary: to.name, Notes: &ag.Notes{Term: ag.Term{Epoch: epoch, Forced: forced}}}
+		w.record = ag.Authority{
+			Epoch:       epoch,
+			LastPrimary: to.name,
+			Notes:       &ag.Notes{Term: ag.Term{Epoch: epoch, Forced: forced}},
+		}
 		s := &w.record.Notes.Succession
 		*s = (ag.Succession{Epoch: epoch, Starts: []ag.TermStart{start}})
 		if w.noted != nil {
@@ -407,7 +438,8 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 
 // termStart is what the controller reads on a replica before it promotes it.
 func (n *node) termStart(epoch, previous int64) ag.TermStart {
-	results, err := n.try("SELECT DB_NAME(database_id) AS name, last_hardened_lsn FROM sys.dm_hadr_database_replica_states WHERE is_local = 1")
+	results, err := n.try("SELECT DB_NAME(database_id) AS name, " +
+		"last_hardened_lsn FROM sys.dm_hadr_database_replica_states WHERE is_local = 1")
 	if err != nil {
 		n.w.t.Fatal(err)
 	}
@@ -512,17 +544,30 @@ func (w *world) caughtUp(limit time.Duration) {
 	now := time.Now()
 	w.until("the store has everything", limit, func() bool {
 		s := w.primary().summary()
-		return s.Known && s.Waiting == 0 && !s.Until.Before(now.Truncate(time.Millisecond)) && s.SpoolFiles == 0 && s.Running == nil
+		return s.Known &&
+			s.Waiting == 0 &&
+			!s.Until.Before(now.Truncate(time.Millisecond)) &&
+			s.SpoolFiles == 0 &&
+			s.Running == nil
 	})
 }
 
 // problem waits for a problem on the primary.
-func (w *world) problem(limit time.Duration, severity backup.Severity, reason string, words ...string) (p backup.Problem) {
+func (w *world) problem(
+	limit time.Duration,
+	severity backup.Severity,
+	reason string,
+	words ...string,
+) (p backup.Problem) {
 	w.t.Helper()
 	w.until("the problem "+reason, limit, func() bool {
 		all := w.primary().summary().Problems
 		i := slices.IndexFunc(all, func(p backup.Problem) bool {
-			return p.Reason == reason && p.Severity == severity && !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(p.Message+" | "+p.Remedy, word) })
+			return p.Reason == reason &&
+				p.Severity == severity &&
+				!slices.ContainsFunc(words, func(word string) bool {
+					return !strings.Contains(p.Message+" | "+p.Remedy, word)
+				})
 		})
 		if i >= 0 {
 			p = all[i]
@@ -543,11 +588,15 @@ func (w *world) noProblem() {
 func (w *world) sets(database string) (sets []chain.Set) {
 	for _, key := range w.store.Keys() {
 		var s chain.Set
-		if text, _ := w.store.Peek(key); strings.HasPrefix(key, w.policy.Archive+"/catalog/") && json.Unmarshal(text, &s) == nil && s.Database == database {
+		if text, _ := w.store.Peek(key); strings.HasPrefix(key, w.policy.Archive+"/catalog/") &&
+			json.Unmarshal(text, &s) == nil &&
+			s.Database == database {
 			sets = append(sets, s)
 		}
 	}
-	slices.SortStableFunc(sets, func(a, b chain.Set) int { return cmp.Or(a.Start.Compare(b.Start), a.LastLSN.Compare(b.LastLSN)) })
+	slices.SortStableFunc(sets, func(a, b chain.Set) int {
+		return cmp.Or(a.Start.Compare(b.Start), a.LastLSN.Compare(b.LastLSN))
+	})
 	return sets
 }
 
@@ -597,12 +646,14 @@ func (w *world) restorable(database string, moments ...time.Time) {
 			if step.StopAt != "" {
 				statement += ", STOPAT = " + tsql.Literal(step.StopAt)
 			}
-			spare.sql(map[bool]string{true: "RESTORE LOG", false: "RESTORE DATABASE"}[step.Set.Kind == chain.Log] + statement)
+			spare.sql(map[bool]string{true: "RESTORE LOG", false: "RESTORE DATABASE"}[step.Set.Kind == chain.Log] +
+				statement)
 			if step.StopAt == "" {
 				continue
 			}
 			// A step that reaches STOPAT ends the restore, also if the plan has another.
-			redo, err := chain.ParseLSN(spare.ask("SELECT CONVERT(varchar(25), redo_start_lsn) FROM sys.master_files WHERE database_id = DB_ID('copy') AND file_id = 1"))
+			redo, err := chain.ParseLSN(spare.ask("SELECT CONVERT(varchar(25), redo_start_lsn) FROM sys.master_files " +
+				"WHERE database_id = DB_ID('copy') AND file_id = 1"))
 			if err != nil {
 				w.t.Fatal(err)
 			}

@@ -27,9 +27,9 @@ const (
 	KindInstance          = "SQLServerInstance"
 )
 
-// Config is the content of instance.json, which tells the instance manager about its resource. It is the same for all replicas
-// of a group; values specific to a pod come from its environment (see Identity). The controller writes it. A change takes
-// effect when the container restarts, unless the field says otherwise.
+// Config is the content of instance.json, which tells the instance manager about its resource. It is the same for all
+// replicas of a group; values specific to a pod come from its environment (see Identity). The controller writes it. A
+// change takes effect when the container restarts, unless the field says otherwise.
 type Config struct {
 	// Kind, Namespace, Name and UID identify the custom resource.
 	Kind      string `json:"kind"`
@@ -58,8 +58,8 @@ type Config struct {
 	MemoryLimitMB int64 `json:"memoryLimitMB,omitempty"`
 	// MSSQLConf holds the user's settings, with keys of the form section.key; see UsableSettings.
 	MSSQLConf map[string]string `json:"mssqlConf,omitempty"`
-	// ServerSettings is spec.serverSettings; see UsableOptions. It is read again when the file changes. It is nil only if the
-	// operator is too old to know it.
+	// ServerSettings is spec.serverSettings; see UsableOptions. It is read again when the file changes. It is nil only
+	// if the operator is too old to know it.
 	ServerSettings map[string]int32 `json:"serverSettings,omitzero"`
 
 	Timing  Timing  `json:"timing"`
@@ -72,20 +72,22 @@ type Config struct {
 	RestoreTest bool `json:"restoreTest,omitempty"`
 	// Moves is true for an instance that leaves a lost node. It is read again when the file changes.
 	Moves bool `json:"moves,omitempty"`
-	// IgnoredDatabases lists the databases that stay on one server, outside the group. It is read again when the file changes.
+	// IgnoredDatabases lists the databases that stay on one server, outside the group. It is read again
+	// when the file changes.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
 	// Paused is true while the group is paused. Failed health checks then do not kill the primary, because the operator
-	// promotes no replica. Encryption takes no further step, also on an instance. It is read again when the file changes.
+	// promotes no replica. Encryption takes no further step, also on an instance. It is read again when
+	// the file changes.
 	Paused bool `json:"paused,omitempty"`
-	// HealthCheckOff is true if failed health checks must not kill the primary. It is read again when the file changes, and is
-	// no member of Health, whose changes restart the pods.
+	// HealthCheckOff is true if failed health checks must not kill the primary. It is read again when the file changes,
+	// and is no member of Health, whose changes restart the pods.
 	HealthCheckOff bool `json:"healthCheckOff,omitempty"`
 	// Backup is the policy for backups. Nil means the mode External. It is read again when the file changes.
 	Backup *backup.Policy `json:"backup,omitempty"`
 	// Encryption is nil unless databases or backups are to be encrypted. It is read again when the file changes.
 	Encryption *ag.EncryptionPolicy `json:"encryption,omitempty"`
-	// Volumes are the kinds in spec.storage.volumes; Options.Volumes has those that the pod mounts. It is read again when the file
-	// changes.
+	// Volumes are the kinds in spec.storage.volumes; Options.Volumes has those that the pod mounts. It is read again
+	// when the file changes.
 	Volumes []v1alpha1.VolumeKind `json:"volumes,omitempty"`
 	// MaxSizes has the limit in bytes of each volume that grows automatically. It is read again when the file changes.
 	MaxSizes map[v1alpha1.VolumeKind]int64 `json:"maxSizes,omitempty"`
@@ -113,8 +115,8 @@ type Timing struct {
 type Health struct {
 	// Threshold is system, resource or query_processing.
 	Threshold string `json:"threshold"`
-	// Interval is the time between two health checks. Timeout limits one check and must be at least 10 s, because a check takes
-	// 5 s on a healthy server.
+	// Interval is the time between two health checks. Timeout limits one check and must be at least 10 s, because a
+	// check takes 5 s on a healthy server.
 	Interval metav1.Duration `json:"interval"`
 	Timeout  metav1.Duration `json:"timeout"`
 	// Failures is the number of consecutive failed checks after which a primary is killed. 0 disables that.
@@ -129,14 +131,15 @@ type PreStop struct {
 
 // Commit is the policy of the commit rule: how many secondaries each commit waits for.
 type Commit struct {
-	// Required is true if the number of required secondaries must never be lowered. K is that number if the user has set it, or
-	// -1.
+	// Required is true if the number of required secondaries must never be lowered. K is that number if
+	// the user has set it, or -1.
 	Required   bool            `json:"required,omitempty"`
 	K          int32           `json:"k"`
 	RelaxAfter metav1.Duration `json:"relaxAfter"`
 }
 
-// ServerObjects sets how logins and jobs that differ from the primary's are handled. An empty value selects the default.
+// ServerObjects sets how logins and jobs that differ from the primary's are handled. An empty value
+// selects the default.
 type ServerObjects struct {
 	Logins string `json:"logins,omitempty"`
 	Jobs   string `json:"jobs,omitempty"`
@@ -151,8 +154,12 @@ func NewTiming(t v1alpha1.Timing) Timing {
 // AG converts t to an ag.Timing.
 func (t Timing) AG() ag.Timing {
 	return ag.Timing{
-		Renew: t.Renew.Duration, Call: t.Call.Duration,
-		A: t.A.Duration, Q: t.Q.Duration, L: t.L.Duration, M: t.M.Duration,
+		Renew: t.Renew.Duration,
+		Call:  t.Call.Duration,
+		A:     t.A.Duration,
+		Q:     t.Q.Duration,
+		L:     t.L.Duration,
+		M:     t.M.Duration,
 	}
 }
 
@@ -270,7 +277,8 @@ func (c Config) Encode() (string, error) {
 	return string(b) + "\n", nil
 }
 
-// WithPaused returns the text of instance.json with paused set to true. It preserves all other members, including unknown ones.
+// WithPaused returns the text of instance.json with paused set to true. It preserves all other members,
+// including unknown ones.
 func WithPaused(text string) (string, error) {
 	file := map[string]json.RawMessage{}
 	if err := json.Unmarshal([]byte(text), &file); err != nil {
@@ -366,7 +374,8 @@ func (c Config) Validate() error {
 		bad("health.threshold is %q; it must be system, resource or query_processing", c.Health.Threshold)
 	}
 	if c.Health.Timeout.Duration < 10*time.Second {
-		bad("health.timeout is %s: sp_server_diagnostics takes about 5 s on a healthy server, so the timeout must be at least 10s", c.Health.Timeout.Duration)
+		bad("health.timeout is %s: sp_server_diagnostics takes about 5 s on a healthy server, "+
+			"so the timeout must be at least 10s", c.Health.Timeout.Duration)
 	}
 	if c.MemoryLimitMB != 0 && c.MemoryLimitMB < 1000 {
 		bad("memoryLimitMB is %d: SQL Server needs more memory to start", c.MemoryLimitMB)
@@ -415,8 +424,11 @@ type Identity struct {
 // IdentityFromEnv reads POD_NAME, POD_NAMESPACE, POD_UID, POD_IP and NODE_NAME.
 func IdentityFromEnv(getenv func(string) string) (Identity, error) {
 	id := Identity{
-		Pod: getenv("POD_NAME"), Namespace: getenv("POD_NAMESPACE"), UID: getenv("POD_UID"),
-		IP: getenv("POD_IP"), Node: getenv("NODE_NAME"),
+		Pod:       getenv("POD_NAME"),
+		Namespace: getenv("POD_NAMESPACE"),
+		UID:       getenv("POD_UID"),
+		IP:        getenv("POD_IP"),
+		Node:      getenv("NODE_NAME"),
 	}
 	var missing []string
 	if id.Pod == "" {

@@ -26,7 +26,8 @@ func sampleGroup() *v1alpha1.SQLServerAvailabilityGroup {
 	g.Spec.EndpointPort = 5022
 	g.Spec.TerminationGracePeriodSeconds = 45
 	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{
-		{}, {AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual},
+		{},
+		{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual},
 		{AvailabilityMode: v1alpha1.ConfigurationOnly},
 	}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
@@ -74,13 +75,41 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 		{name: "a group without a name", change: func(c *Config) { c.Group = "" }, want: "group is empty"},
 		{name: "an external group without a lease", change: func(c *Config) { c.Lease = "" }, want: "lease is empty"},
 		{name: "an unknown kind", change: func(c *Config) { c.Kind = "Database" }, want: `kind is "Database"`},
-		{name: "a diagnostics time-out below ten seconds", change: func(c *Config) { c.Health.Timeout = metav1.Duration{Duration: 5 * time.Second} }, want: "at least 10s"},
-		{name: "an unknown threshold", change: func(c *Config) { c.Health.Threshold = "none" }, want: "must be system, resource or query_processing"},
-		{name: "an owned setting", change: func(c *Config) { c.MSSQLConf = map[string]string{"hadr.hadrenabled": "0"} }, want: "managed by the operator"},
-		{name: "an owned setting in other letters", change: func(c *Config) { c.MSSQLConf = map[string]string{"EULA.acceptEULA": "N"} }, want: "managed by the operator"},
-		{name: "a setting that smuggles a line", change: func(c *Config) { c.MSSQLConf = map[string]string{"a.b": "1\n[hadr]\nhadrenabled = 0"} }, want: "line break"},
-		{name: "a setting without a section", change: func(c *Config) { c.MSSQLConf = map[string]string{"tcpport": "1"} }, want: "section.key"},
-		{name: "a lease that the renewals cannot feed", change: func(c *Config) { c.Timing.L = metav1.Duration{Duration: 3 * time.Second} }, want: "leaseSeconds"},
+		{
+			name:   "a diagnostics time-out below ten seconds",
+			change: func(c *Config) { c.Health.Timeout = metav1.Duration{Duration: 5 * time.Second} },
+			want:   "at least 10s",
+		},
+		{
+			name:   "an unknown threshold",
+			change: func(c *Config) { c.Health.Threshold = "none" },
+			want:   "must be system, resource or query_processing",
+		},
+		{
+			name:   "an owned setting",
+			change: func(c *Config) { c.MSSQLConf = map[string]string{"hadr.hadrenabled": "0"} },
+			want:   "managed by the operator",
+		},
+		{
+			name:   "an owned setting in other letters",
+			change: func(c *Config) { c.MSSQLConf = map[string]string{"EULA.acceptEULA": "N"} },
+			want:   "managed by the operator",
+		},
+		{
+			name:   "a setting that smuggles a line",
+			change: func(c *Config) { c.MSSQLConf = map[string]string{"a.b": "1\n[hadr]\nhadrenabled = 0"} },
+			want:   "line break",
+		},
+		{
+			name:   "a setting without a section",
+			change: func(c *Config) { c.MSSQLConf = map[string]string{"tcpport": "1"} },
+			want:   "section.key",
+		},
+		{
+			name:   "a lease that the renewals cannot feed",
+			change: func(c *Config) { c.Timing.L = metav1.Duration{Duration: 3 * time.Second} },
+			want:   "leaseSeconds",
+		},
 		{name: "a port out of range", change: func(c *Config) { c.Port = 70000 }, want: "port 70000"},
 	}
 	for _, tt := range tests {
@@ -107,7 +136,9 @@ func TestForGroup_HasTheLimitsOfGrowth(t *testing.T) {
 	t.Parallel()
 	g := sampleGroup()
 	g.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: new(resource.MustParse("1Ti"))}
-	if diff := cmp.Diff(map[v1alpha1.VolumeKind]int64{v1alpha1.VolumeData: 1 << 40}, ForGroup(g, 3200).MaxSizes); diff != "" {
+	if diff := cmp.Diff(
+		map[v1alpha1.VolumeKind]int64{v1alpha1.VolumeData: 1 << 40}, ForGroup(g, 3200).MaxSizes,
+	); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -115,7 +146,11 @@ func TestForGroup_HasTheLimitsOfGrowth(t *testing.T) {
 func TestRenderConf_KeepsTheUsersSettingsUnderTheOperators(t *testing.T) {
 	t.Parallel()
 	c := ForGroup(sampleGroup(), 3200)
-	c.MSSQLConf = map[string]string{"sqlagent.enabled": "true", "traceflag.traceflag0": "3979", "network.tlsprotocols": "1.2"}
+	c.MSSQLConf = map[string]string{
+		"sqlagent.enabled":     "true",
+		"traceflag.traceflag0": "3979",
+		"network.tlsprotocols": "1.2",
+	}
 	got := RenderMSSQLConf(c, TLSPaths{Cert: "/var/opt/mssql/tls/tls.crt", Key: "/var/opt/mssql/tls/tls.key"})
 	want := `# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.
 [EULA]
@@ -210,7 +245,11 @@ func TestForInstance_MarksOnlyARestoreTest(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	plain := ForInstance(i, 0)
 	i.Labels = map[string]string{v1alpha1.LabelRestoreTestOf: "ag1"}
-	i.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Name: "ag1", Controller: new(true)}}
+	i.OwnerReferences = []metav1.OwnerReference{{
+		APIVersion: v1alpha1.GroupVersion.String(),
+		Name:       "ag1",
+		Controller: new(true),
+	}}
 	if test := ForInstance(i, 0); plain.RestoreTest || !test.RestoreTest {
 		t.Errorf("an instance: %t, a restore test: %t", plain.RestoreTest, test.RestoreTest)
 	}

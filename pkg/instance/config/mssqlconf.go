@@ -14,8 +14,11 @@ var settingName = regexp.MustCompile(`^[A-Za-z]+\.[A-Za-z0-9_]+$`)
 // ownedSettings returns the settings that only the instance manager can set.
 func ownedSettings() map[string]bool {
 	return map[string]bool{
-		"hadr.hadrenabled": true, "network.tcpport": true, "network.tlscert": true,
-		"network.tlskey": true, "eula.accepteula": true,
+		"hadr.hadrenabled": true,
+		"network.tcpport":  true,
+		"network.tlscert":  true,
+		"network.tlskey":   true,
+		"eula.accepteula":  true,
 	}
 }
 
@@ -31,8 +34,9 @@ func validateSetting(key, value string) error {
 	return nil
 }
 
-// RenderMSSQLConf returns the complete mssql.conf: the user's settings, overridden by the instance manager's own. Sections and
-// keys are sorted, so that equal input gives equal text. As in Microsoft's file, only the section [EULA] is in capitals.
+// RenderMSSQLConf returns the complete mssql.conf: the user's settings, overridden by the instance
+// manager's own. Sections and keys are sorted, so that equal input gives equal text. As in Microsoft's
+// file, only the section [EULA] is in capitals.
 func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	settings := map[string]string{}
 	for key, value := range c.MSSQLConf {
@@ -49,9 +53,12 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	if _, set := settings["memory.memorylimitmb"]; !set && c.MemoryLimitMB > 0 {
 		settings["memory.memorylimitmb"] = strconv.FormatInt(c.MemoryLimitMB, 10)
 	}
-	// Core dumps are off by default: a dump can take minutes, which delays the detection of a crash, and it fills the data
-	// volume.
-	for key, value := range map[string]string{"telemetry.customerfeedback": "false", "coredump.disablecoredump": "true"} {
+	// Core dumps are off by default: a dump can take minutes, which delays the detection of a crash, and
+	// it fills the data volume.
+	for key, value := range map[string]string{
+		"telemetry.customerfeedback": "false",
+		"coredump.disablecoredump":   "true",
+	} {
 		if _, set := settings[key]; !set {
 			settings[key] = value
 		}

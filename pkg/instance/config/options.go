@@ -28,7 +28,8 @@ type Options struct {
 	ProbeAddress   string
 	ManagerAddress string
 	Kubeconfig     string
-	// Volumes are the volumes that the pod mounts besides the data volume, each in the directory of its kind in VolumesDir.
+	// Volumes are the volumes that the pod mounts besides the data volume, each in the directory of its
+	// kind in VolumesDir.
 	Volumes    []v1alpha1.VolumeKind
 	VolumesDir string
 	// Ephemeral are directories whose files are lost with the pod.
@@ -69,7 +70,8 @@ func (o Options) Mounted() []v1alpha1.VolumeKind {
 // Mounts reports whether the pod mounts a volume of this kind.
 func (o Options) Mounts(kind v1alpha1.VolumeKind) bool { return slices.Contains(o.Mounted(), kind) }
 
-// VolumeFor returns the volume that holds the files of a kind: their own if it is mounted, and otherwise the data volume.
+// VolumeFor returns the volume that holds the files of a kind: their own if it is mounted, and otherwise
+// the data volume.
 func (o Options) VolumeFor(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if o.Mounts(kind) {
 		return kind

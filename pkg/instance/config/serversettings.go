@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// OptionKey returns the name by which an option of sp_configure is compared: in lower case, and without its unit. Microsoft's
-// documentation writes "fill factor" for the option "fill factor (%)".
+// OptionKey returns the name by which an option of sp_configure is compared: in lower case, and without its unit.
+// Microsoft's documentation writes "fill factor" for the option "fill factor (%)".
 func OptionKey(name string) string {
 	key := strings.Join(strings.Fields(strings.ToLower(name)), " ")
 	if strings.HasSuffix(key, " bandwidth (min)") { // here (min) means minimum, and elsewhere minutes
@@ -22,8 +22,9 @@ func OptionKey(name string) string {
 	return key
 }
 
-// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey], and for each other one the
-// reason. It leaves out what the operator owns, and what can make a server unusable. Only a server knows its names and ranges.
+// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey], and for each
+// other one the reason. It leaves out what the operator owns, and what can make a server unusable. Only a server knows
+// its names and ranges.
 func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut []string) {
 	usable = map[string]int64{}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
@@ -61,19 +62,22 @@ func refuseOption(key string, value int32) string {
 	case len(key) > longestOption:
 		return "no option has such a long name"
 	case key == "max server memory", key == "min server memory":
-		return "the operator derives the memory of SQL Server from resources.limits.memory, or from memory.memorylimitmb in mssqlConf"
+		return "the operator derives the memory of SQL Server from resources.limits.memory, " +
+			"or from memory.memorylimitmb in mssqlConf"
 	case key == "show advanced options":
 		return "the instance manager turns it on when it needs it"
 	case key == "agent xps":
 		return "SQL Server Agent sets it. Use sqlagent.enabled in mssqlConf"
 	case value == 0: // turns off each of the following
 		return ""
-	case key == "user connections" && value < fewestConnections, key == "query governor cost limit" && value < lowestCost:
+	case key == "user connections" && value < fewestConnections,
+		key == "query governor cost limit" && value < lowestCost:
 		return "a value below 100 can lock out the operator. Use 0, or at least 100"
 	case key == "network packet size" && value > largestPacket:
 		return "encrypted connections fail with more than 16383 bytes"
 	case key == "user options" && value&implicitTransactions != 0:
-		return "with IMPLICIT_TRANSACTIONS (2), the operator's statements may stay uncommitted. Set it in the application's sessions"
+		return "with IMPLICIT_TRANSACTIONS (2), the operator's statements may stay uncommitted. " +
+			"Set it in the application's sessions"
 	}
 	return deprecatedOption(key)
 }
@@ -83,7 +87,8 @@ func refuseOption(key string, value int32) string {
 func deprecatedOption(key string) string {
 	switch key {
 	case "affinity mask", "affinity64 mask", "affinity i/o mask", "affinity64 i/o mask":
-		return "it is deprecated, and the next node may have other processors. Use resources.limits.cpu, or ALTER SERVER CONFIGURATION"
+		return "it is deprecated, and the next node may have other processors. Use resources.limits.cpu, " +
+			"or ALTER SERVER CONFIGURATION"
 	case "c2 audit mode":
 		return `it is deprecated, and stops the server when its volume is full. Its successor is "common criteria compliance enabled"`
 	case "allow updates":

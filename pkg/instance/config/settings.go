@@ -15,7 +15,8 @@ const (
 	settingAddress   = "network.ipaddress"
 )
 
-// UsableSettings returns the settings of spec.mssqlConf that are applied, in lower case, and for each other one the reason.
+// UsableSettings returns the settings of spec.mssqlConf that are applied, in lower case, and for each
+// other one the reason.
 // It leaves out settings that would stop the server or lock the operator out.
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
@@ -43,16 +44,19 @@ func UsableSettings(conf map[string]string) (usable map[string]string, leftOut [
 	return usable, leftOut
 }
 
-// checkAccess returns an error if a setting leaves the server no address, protocol or cipher suite that the operator can use.
+// checkAccess returns an error if a setting leaves the server no address, protocol or cipher suite that
+// the operator can use.
 func checkAccess(key, value string) error {
 	switch key {
 	case settingStrict:
 		if on := strings.ToLower(strings.TrimSpace(value)); on != "" && on != "0" && on != "false" {
-			return fmt.Errorf("mssqlConf: %s %q admits only clients that use TDS 8.0, so the operator could not log in; to encrypt all connections, set network.forceencryption", key, value)
+			return fmt.Errorf("mssqlConf: %s %q admits only clients that use TDS 8.0, so the operator could not log "+
+				"in; to encrypt all connections, set network.forceencryption", key, value)
 		}
 	case settingAddress:
 		if strings.TrimSpace(value) != "0.0.0.0" {
-			return fmt.Errorf("mssqlConf: with %s %q the server does not listen on all addresses of its pod, so the operator could not log in", key, value)
+			return fmt.Errorf("mssqlConf: with %s %q the server does not listen on all addresses of its pod, "+
+				"so the operator could not log in", key, value)
 		}
 	case settingProtocols:
 		for _, p := range strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }) {
@@ -63,14 +67,15 @@ func checkAccess(key, value string) error {
 		return fmt.Errorf("mssqlConf: %s %q allows neither 1.2 nor 1.3, so the operator could not log in", key, value)
 	case settingCiphers:
 		if !offersECDHE(value) {
-			return fmt.Errorf("mssqlConf: %s has no cipher suite that the operator supports, so it could not log in; add ECDHE-RSA-AES256-GCM-SHA384", key)
+			return fmt.Errorf("mssqlConf: %s has no cipher suite that the operator supports, so it could not log in; "+
+				"add ECDHE-RSA-AES256-GCM-SHA384", key)
 		}
 	}
 	return nil
 }
 
-// ownSuites returns the OpenSSL names of the TLS 1.2 cipher suites that crypto/tls offers by default and that work with an RSA
-// certificate.
+// ownSuites returns the OpenSSL names of the TLS 1.2 cipher suites that crypto/tls offers by default and
+// that work with an RSA certificate.
 func ownSuites() []string {
 	return []string{
 		"ECDHE-RSA-AES128-GCM-SHA256", "ECDHE-RSA-AES256-GCM-SHA384", "ECDHE-RSA-CHACHA20-POLY1305",
@@ -78,8 +83,8 @@ func ownSuites() []string {
 	}
 }
 
-// offersECDHE reports whether an OpenSSL cipher list enables one of ownSuites. A keyword without a hyphen, such as HIGH, is
-// assumed to include them.
+// offersECDHE reports whether an OpenSSL cipher list enables one of ownSuites. A keyword without a hyphen, such as
+// HIGH, is assumed to include them.
 func offersECDHE(list string) bool {
 	offers := false
 	for _, word := range strings.FieldsFunc(list, func(r rune) bool { return r == ':' || r == ',' || r == ' ' }) {

@@ -13,25 +13,34 @@ func documentedSettings() map[string]string {
 		"bulkadmin": "allowedpathslist",
 		"control":   "alternatewritethrough hestacksize stoponguestprocessfault writethrough",
 		"coredump":  "captureminiandfull coredumptype disablecoredump",
-		"distributedtransaction": "allowonlysecurerpccalls fallbacktounsecurerpcifnecessary maxlogsize memorybuffersize servertcpport " +
-			"trace_cm trace_contact trace_gateway trace_log trace_misc trace_proxy trace_svc trace_trace trace_util trace_xa " +
+		"distributedtransaction": "allowonlysecurerpccalls fallbacktounsecurerpcifnecessary maxlogsize " +
+			"memorybuffersize servertcpport " +
+			"trace_cm trace_contact trace_gateway trace_log trace_misc trace_proxy trace_svc trace_trace " +
+			"trace_util trace_xa " +
 			"tracefilepath turnoffrpcsecurity",
 		"errorlog":      "numerrorlogs",
 		"eula":          "accepteula accepteulaml",
 		"extensibility": "datadirectories outboundnetworkaccess",
-		"filelocation": "defaultbackupdir defaultdatadir defaultdumpdir defaultlogdir errorlogfile machinekeyfile masterdatafile " +
+		"filelocation": "defaultbackupdir defaultdatadir defaultdumpdir defaultlogdir errorlogfile machinekeyfile " +
+			"masterdatafile " +
 			"masterlogfile",
 		"hadr":     "hadrenabled",
 		"language": "lcid",
 		"memory":   "disablememorypressure enablecontainersharedmemory memory_optimized memorylimitmb",
-		"network": "aadauthenticationendpoint aadcertificatefilepath aadclientcertblacklist aadclientid aadfederationmetadataendpoint " +
-			"aadgraphapiendpoint aadgraphendpoint aadissuerurl aadmsgraphendpoint aadonbehalfofauthority aadprimarytenant aadsendx5c " +
-			"aadserveradminname aadserveradminsid aadserveradmintype aadserviceprincipalname aadserviceprincipalnamenoslash aadstsurl " +
-			"disablesssd enablekdcfromkrb5conf forceencryption forcesecureldap forcestrict ipaddress ipv6dnsrecordslimit " +
-			"kerberoscredupdatefrequency kerberoskeytabfile ldaphostcanon privilegedadaccount rpcport tcpport tlscert tlsciphers tlskey " +
+		"network": "aadauthenticationendpoint aadcertificatefilepath aadclientcertblacklist aadclientid " +
+			"aadfederationmetadataendpoint " +
+			"aadgraphapiendpoint aadgraphendpoint aadissuerurl aadmsgraphendpoint aadonbehalfofauthority " +
+			"aadprimarytenant aadsendx5c " +
+			"aadserveradminname aadserveradminsid aadserveradmintype aadserviceprincipalname " +
+			"aadserviceprincipalnamenoslash aadstsurl " +
+			"disablesssd enablekdcfromkrb5conf forceencryption forcesecureldap forcestrict ipaddress " +
+			"ipv6dnsrecordslimit " +
+			"kerberoscredupdatefrequency kerberoskeytabfile ldaphostcanon privilegedadaccount rpcport tcpport " +
+			"tlscert tlsciphers tlskey " +
 			"tlsprotocols trustedexternaldomains",
 		"passwordpolicy": "passwordhistorylength passwordmaximumage passwordminimumage passwordminimumlength",
-		"sqlagent": "databasemailprofile enabled errorlogfile errorlogginglevel jobhistorymaxrows jobhistorymaxrowsperjob " +
+		"sqlagent": "databasemailprofile enabled errorlogfile errorlogginglevel jobhistorymaxrows " +
+			"jobhistorymaxrowsperjob " +
 			"startupwaitforalldb",
 		"sqlconnector": "logginglevel",
 		"telemetry":    "customerfeedback userrequestedlocalauditdirectory",

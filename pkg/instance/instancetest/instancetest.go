@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// NewServer returns the local server of replica ag1-0, in a group of three synchronous replicas. It is running and accepts
-// logins, and its files are in dir. Both passwords are "Secret-1234". The caller sets the dialer.
+// NewServer returns the local server of replica ag1-0, in a group of three synchronous replicas. It is running and
+// accepts logins, and its files are in dir. Both passwords are "Secret-1234". The caller sets the dialer.
 func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -49,7 +49,14 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 		}
 	}
 	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
-	s.Run, s.Clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
+	s.Run, s.Clock = ag.Run{
+		Replica: "ag1-0",
+		PodUID:  "pod-0",
+		Nonce:   "nonce-0",
+		BootID:  "boot-0",
+	}, &Clock{
+		start: time.Now(),
+	} //nolint:forbidigo // the virtual time of the test
 	s.View.Reset(nil)
 	s.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseRunning
@@ -69,7 +76,10 @@ type Clock struct {
 func (c *Clock) Now() lease.Instant {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)} //nolint:forbidigo // the virtual time of the test
+	return lease.Instant{
+		Mono: time.Hour + time.Since(c.start),
+		Wall: time.Now().Add(c.jump).Round(0),
+	} //nolint:forbidigo // the virtual time of the test
 }
 
 // JumpBy moves the wall clock, and leaves the monotonic clock alone.
@@ -85,9 +95,14 @@ func DiagnosticsResult(bad bool) mssql.Result {
 	if bad {
 		state = 3
 	}
-	r := mssql.Result{Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"}}
+	r := mssql.Result{
+		Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"},
+	}
 	for _, name := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
-		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"}) //nolint:forbidigo // the virtual time of the test
+		r.Rows = append(
+			r.Rows,
+			[]any{time.Now(), "instance", name, state, "clean", "<x/>"},
+		) //nolint:forbidigo // the virtual time of the test
 	}
 	return r
 }

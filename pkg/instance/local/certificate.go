@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// certificateSeen compares the certificate that the local server presents with the one that it was started with. SQL Server may
-// replace a certificate that it rejects without reporting an error.
+// certificateSeen compares the certificate that the local server presents with the one that it was started with. SQL
+// Server may replace a certificate that it rejects without reporting an error.
 type certificateSeen struct {
 	mu           sync.Mutex
 	given, shown []byte
@@ -63,11 +63,12 @@ func (s *certificateSeen) refused() bool {
 	return s.given != nil && s.shown != nil && !bytes.Equal(s.given, s.shown)
 }
 
-const certificateRefused = "SQL Server rejected the certificate in its Secret and created its own. Clients that verify the certificate cannot log in, " +
+const certificateRefused = "SQL Server rejected the certificate in its Secret and created its own. " +
+	"Clients that verify the certificate cannot log in, " +
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
-// checkCertificate adds a problem to the status if the server rejected its certificate. No other check notices that, because
-// loopback connections do not verify it.
+// checkCertificate adds a problem to the status if the server rejected its certificate. No other check notices that,
+// because loopback connections do not verify it.
 func (srv *Server) checkCertificate() {
 	if !srv.certificate.refused() {
 		return

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Clock reads the monotonic clock and the wall clock together. Leases use only the monotonic time; the wall time is compared
-// with it to detect clock jumps (R6).
+// Clock reads the monotonic clock and the wall clock together. Leases use only the monotonic time; the wall time is
+// compared with it to detect clock jumps (R6).
 type Clock interface {
 	Now() lease.Instant
 }
@@ -21,8 +21,8 @@ type SystemClock struct{}
 
 func (SystemClock) Now() lease.Instant {
 	var mono, wall unix.Timespec
-	// Unlike Go's monotonic clock, CLOCK_BOOTTIME advances while the machine is suspended, so leases expire during that time
-	// too.
+	// Unlike Go's monotonic clock, CLOCK_BOOTTIME advances while the machine is suspended, so leases
+	// expire during that time too.
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &mono); err != nil {
 		_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &mono)
 	}

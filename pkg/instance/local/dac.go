@@ -15,10 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// dacConn is the fallback of the session that renews the write lease: the dedicated administrator connection, for which SQL
-// Server reserves a worker thread. It helps when blocked sessions occupy all other threads, or a logon trigger refuses
-// logins. People need this single connection too, so it is used only while the server may be the primary and normal logins
-// fail, and is closed after each round.
+// dacConn is the fallback of the session that renews the write lease: the dedicated administrator connection, for which
+// SQL Server reserves a worker thread. It helps when blocked sessions occupy all other threads, or a logon trigger
+// refuses logins. People need this single connection too, so it is used only while the server may be the primary and
+// normal logins fail, and is closed after each round.
 type dacConn struct {
 	// suspect returns the server as the kill rules see it.
 	suspect func(Facts) lease.Server
@@ -31,8 +31,8 @@ type dacConn struct {
 	failed int
 }
 
-// These are the error numbers with which a healthy server refuses a login on its normal port. A member of sysadmin can still
-// log in over the administrator connection.
+// These are the error numbers with which a healthy server refuses a login on its normal port. A member of sysadmin can
+// still log in over the administrator connection.
 const (
 	msgUserConnections = 17809 // all connections of the option "user connections" are taken
 	MsgLogonTrigger    = 17892
@@ -45,25 +45,26 @@ func IsShutOut(err error) bool {
 	return errors.As(err, &e) && (e.Kind == ag.ErrLogin || e.Has(msgUserConnections) || e.Has(MsgLogonTrigger))
 }
 
-// adminCommand returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for the
-// password. It names the port, because sqlcmd has the option -A on Windows only (FG 10.6).
+// adminCommand returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for
+// the password. It names the port, because sqlcmd has the option -A on Windows only (FG 10.6).
 func adminCommand() string {
 	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
-// explainTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It returns other errors
-// unchanged.
+// explainTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It
+// returns other errors unchanged.
 func explainTrigger(err error) error {
 	var e *ag.Error
 	if errors.As(err, &e) && e.Has(MsgLogonTrigger) {
-		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " + OperatorLogin + " and " + ManagerLogin +
+		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " +
+			OperatorLogin + " and " + ManagerLogin +
 			" pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
 	}
 	return err
 }
 
-// failedRenewals is the number of failures after which the connection is abandoned; Microsoft does not document whether it
-// can renew a write lease. The server then counts as unresponsive, and loses its role in time.
+// failedRenewals is the number of failures after which the connection is abandoned; Microsoft does not document whether
+// it can renew a write lease. The server then counts as unresponsive, and loses its role in time.
 const failedRenewals = 2
 
 // heard records the result of an attempt on the normal port.
@@ -87,7 +88,11 @@ func (a *dacConn) over(v Facts) {
 
 // dial opens the administrator connection. It returns nil if the connection is not needed or not available.
 func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
-	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.DialDAC == nil || !MaybePrimary(a.suspect(srv.View.Snapshot())) {
+	if a == nil ||
+		!a.wanted ||
+		a.failed >= failedRenewals ||
+		srv.DialDAC == nil ||
+		!MaybePrimary(a.suspect(srv.View.Snapshot())) {
 		return nil
 	}
 	own := srv.Login.Get()
@@ -105,7 +110,9 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 	a.open = true
 	if a.since == 0 {
 		a.since = now
-		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
+		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker " +
+			"threads are free or a logon trigger refuses it: the write lease is renewed over its administrator " +
+			"connection until it does")
 	}
 	return c
 }
@@ -130,7 +137,8 @@ func (a *dacConn) renewed(err error) (useless bool) {
 	return a.failed >= failedRenewals
 }
 
-// Rest closes the session if it uses the administrator connection, so that people can use that connection between two rounds.
+// Rest closes the session if it uses the administrator connection, so that people can use that connection
+// between two rounds.
 func (s *Session) Rest() {
 	if s.admin != nil && s.admin.open {
 		s.Close()

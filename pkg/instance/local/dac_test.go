@@ -21,7 +21,9 @@ import (
 func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	t.Parallel()
 	program := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
-	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" }}).Nodes[0]
+	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" },
+	}).Nodes[0]
 	line := adminCommand()
 	for inImage, here := range map[string]string{
 		"/opt/mssql-tools18/bin/sqlcmd ": program + " ",
@@ -44,9 +46,16 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 
 func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 	t.Parallel()
-	err := explainTrigger(&ag.Error{Kind: ag.ErrMsg, Number: 17892, All: []int32{17892}, Message: "Logon failed for login 'kubectl_mssql' due to trigger execution."})
-	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, or let the logins kubectl_mssql and " +
-		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
+	err := explainTrigger(&ag.Error{
+		Kind:    ag.ErrMsg,
+		Number:  17892,
+		All:     []int32{17892},
+		Message: "Logon failed for login 'kubectl_mssql' due to trigger execution.",
+	})
+	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, " +
+		"or let the logins kubectl_mssql and " +
+		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() +
+		"` in the container"
 	var e *ag.Error
 	if !errors.As(err, &e) || e.Message != want {
 		t.Errorf("got %v", err)

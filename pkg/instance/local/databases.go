@@ -50,16 +50,18 @@ func (d Databases) Fresh(now time.Duration) bool {
 // Unusable lists all local databases of the group that cannot be used.
 func (d Databases) Unusable() []string { return slices.Concat(d.Sick, d.Starting) }
 
-// LongestReading is the longest timeout for reading the databases. Servers with many databases have taken more than 90 s.
+// LongestReading is the longest timeout for reading the databases. Servers with many databases have taken
+// more than 90 s.
 const LongestReading = 3 * time.Minute
 
-// DatabaseReader reads the group's databases for one loop, in the background and on its own session, so that a slow query
-// delays neither the renewal of the write lease nor other checks.
+// DatabaseReader reads the group's databases for one loop, in the background and on its own session, so that a slow
+// query delays neither the renewal of the write lease nor other checks.
 type DatabaseReader struct {
 	s *Session
 	// answer receives the result of the reading in progress. It is nil if there is none.
 	answer chan databasesAnswer
-	// limit is the timeout of a reading. It starts at the statement timeout, and grows after each reading that exceeds it.
+	// limit is the timeout of a reading. It starts at the statement timeout, and grows after each reading
+	// that exceeds it.
 	limit time.Duration
 }
 
@@ -74,8 +76,8 @@ func (srv *Server) NewDatabaseReader() *DatabaseReader {
 	return &DatabaseReader{s: srv.NewSession(), limit: srv.Timing().Q}
 }
 
-// begin starts a background reading that adds the databases to local and records them in the view. It does nothing if a reading
-// is in progress.
+// begin starts a background reading that adds the databases to local and records them in the view. It does nothing if a
+// reading is in progress.
 func (r *DatabaseReader) begin(ctx context.Context, local State) {
 	if r.answer != nil {
 		return
@@ -116,8 +118,11 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 		return err
 	}
 	if len(results) != tsql.ManagerDatabasesSets {
-		return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf(
-			"the server returned %d result sets instead of %d", len(results), tsql.ManagerDatabasesSets)}
+		return &ag.Error{
+			Kind: ag.ErrUnknown,
+			Message: fmt.Sprintf(
+				"the server returned %d result sets instead of %d", len(results), tsql.ManagerDatabasesSets),
+		}
 	}
 	local.enterDatabases(results[0], results[1])
 	local.AskedAt = at
@@ -140,14 +145,15 @@ func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 	if asked > 0 { // after a change of the role, a reading in progress does not count
 		asked = max(asked, time.Duration(r.s.srv.databasesAsked.Load()))
 	}
-	if r.s.srv.Clock.Now().Mono-asked > r.s.srv.Timing().Renew/2 { // otherwise commitrule.Keeper has just asked for them
+	// otherwise commitrule.Keeper has just asked for them
+	if r.s.srv.Clock.Now().Mono-asked > r.s.srv.Timing().Renew/2 {
 		r.begin(ctx, local)
 	}
 	return last.err
 }
 
-// Await adds the databases to local. If the answer takes longer than the statement timeout, it returns false and a later
-// call gets it. It discards an answer that began under another role or configuration.
+// Await adds the databases to local. If the answer takes longer than the statement timeout, it returns false and a
+// later call gets it. It discards an answer that began under another role or configuration.
 func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) {
 	r.begin(ctx, *local)
 	t := time.NewTimer(r.s.srv.Timing().Q)
@@ -186,8 +192,8 @@ func (r *DatabaseReader) Close() {
 	r.s.Close()
 }
 
-// enterDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its databases
-// are SYNCHRONIZED.
+// enterDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its
+// databases are SYNCHRONIZED.
 func (s *State) enterDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
 	connected := map[string]bool{}
@@ -204,7 +210,10 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 		if sync != ag.SyncSynchronized {
 			behind[name] = true
 		}
-		if db := row.Text("database_name"); sync == ag.SyncSynchronizing && row.Int("log_send_queue_size") == 0 && s.synchronous(name) && !slices.Contains(s.Idle, db) {
+		if db := row.Text("database_name"); sync == ag.SyncSynchronizing &&
+			row.Int("log_send_queue_size") == 0 &&
+			s.synchronous(name) &&
+			!slices.Contains(s.Idle, db) {
 			s.Idle = append(s.Idle, db)
 		}
 		if !row.Bool("is_local") {

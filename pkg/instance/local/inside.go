@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// DialInside opens a sysadmin session in which the logins and jobs of applications are: inside a contained group, or else with the
-// server. Only the primary of a contained group may call it.
+// DialInside opens a sysadmin session in which the logins and jobs of applications are: inside a contained group, or
+// else with the server. Only the primary of a contained group may call it.
 func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	if !srv.Config.Contained {
 		return srv.DialSysadmin(ctx)
@@ -28,7 +28,8 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	}
 	c, err := srv.enterAsCreator(ctx)
 	if unknownInside(err) {
-		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, and sa not with the password of its Secret. "+
+		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, "+
+			"and sa not with the password of its Secret. "+
 			"Enable sa inside the group with that password for a minute: %w", ag.InsideLogin, err)
 	}
 	if err != nil || unread != nil {
@@ -42,7 +43,8 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	return srv.enter(ctx, ag.InsideLogin, password)
 }
 
-// InsideUnavailable reports whether a login has failed because the group's master cannot be opened, as in the first seconds of a primary.
+// InsideUnavailable reports whether a login has failed because the group's master cannot be opened, as in the first
+// seconds of a primary.
 func InsideUnavailable(err error) bool {
 	e, ok := errors.AsType[*ag.Error](err)
 	return ok && e.Has(4060)
@@ -51,7 +53,8 @@ func InsideUnavailable(err error) bool {
 // unknownInside reports whether the login was refused for its name or password.
 func unknownInside(err error) bool { return refused(err) && !InsideUnavailable(err) }
 
-// enterAsCreator uses the members of sysadmin that SQL Server has copied into the group from the server that created it.
+// enterAsCreator uses the members of sysadmin that SQL Server has copied into the group from the server
+// that created it.
 func (srv *Server) enterAsCreator(ctx context.Context) (mssql.Conn, error) {
 	if own := srv.Login.Get().Password; own != "" {
 		if c, err := srv.enter(ctx, ManagerLogin, own); !unknownInside(err) {
@@ -75,7 +78,9 @@ func (srv *Server) enter(ctx context.Context, login, password string) (mssql.Con
 	}
 	results, err := c.Query(ctx, tsql.Inside())
 	if err == nil && (len(results) != 1 || len(results[0].Rows) != 1 || !results[0].Row(0).Bool(tsql.InsideColumn)) {
-		err = errors.New("database " + srv.Config.Containment().Master() + " does not belong to a contained group on this server")
+		err = errors.New(
+			"database " + srv.Config.Containment().Master() + " does not belong to a contained group on this server",
+		)
 	}
 	if err != nil {
 		_ = c.Close()

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// These constants time the login check. It runs often until the server accepts a login, and less often afterwards, because each
-// login costs the server a password hash.
+// These constants time the login check. It runs often until the server accepts a login, and less often afterwards,
+// because each login costs the server a password hash.
 const (
 	LoginWhileStarting = time.Second
 	LoginInterval      = 10 * time.Second
@@ -28,13 +28,13 @@ const (
 	// setupTimeout limits the setup batches. It is long, because a server that has just started is still recovering its
 	// databases.
 	setupTimeout = 30 * time.Second
-	// refusalLasts is how long refused logins count as part of a start. A new server refuses sa until its password is set, and
-	// all logins until its databases are upgraded.
+	// refusalLasts is how long refused logins count as part of a start. A new server refuses sa until its password is
+	// set, and all logins until its databases are upgraded.
 	refusalLasts = time.Minute
 )
 
-// LoginLoop keeps the password of kubectl_mssql equal to its Secret, checks the server's name once after each start, and
-// tests a login and a query for the readiness probe, until ctx ends.
+// LoginLoop keeps the password of kubectl_mssql equal to its Secret, checks the server's name once after each start,
+// and tests a login and a query for the readiness probe, until ctx ends.
 func (srv *Server) LoginLoop(ctx context.Context) {
 	defer srv.kept.close()
 	for n := 1; ; n++ {
@@ -65,7 +65,8 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	now := srv.Clock.Now().Mono
 	before := srv.View.Snapshot()
 	var refusal *ag.Error
-	if responded := srv.Responded.Load(); responded != nil && (err == nil || (errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts))) {
+	if responded := srv.Responded.Load(); responded != nil &&
+		(err == nil || (errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts))) {
 		(*responded)()
 	}
 	problem := ""
@@ -155,8 +156,8 @@ func echo(ctx context.Context, c mssql.Conn, token string) error {
 	return nil
 }
 
-// setUp runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits the
-// memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
+// setUp runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits
+// the memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
 func (srv *Server) setUp(ctx context.Context) error {
 	c, refusal := srv.KeepOwnLogin(ctx)
 	if refusal == nil {
@@ -192,7 +193,8 @@ func (srv *Server) setUp(ctx context.Context) error {
 		if srv.View.refusedFor(srv.Clock.Now().Mono) < refusalLasts {
 			return err
 		}
-		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN", err)
+		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN",
+			err)
 	}
 	defer func() { _ = operator.Close() }()
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
@@ -227,7 +229,8 @@ func (srv *Server) makeOperatorLogin(ctx context.Context, locked bool) error {
 	return setOperatorPassword(ctx, c, password, locked)
 }
 
-// makeLoginOn creates the operator's login if it is missing, grants its permissions, and returns the password in its Secret.
+// makeLoginOn creates the operator's login if it is missing, grants its permissions, and returns the
+// password in its Secret.
 func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn) (string, error) {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -256,8 +259,8 @@ func RandomPassword() (string, error) {
 	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
 }
 
-// checkName compares the server's name with the pod's. If they differ, mayChange is true and the server has no availability
-// group, it renames the server, requests a restart of sqlservr and returns errRestarting.
+// checkName compares the server's name with the pod's. If they differ, mayChange is true and the server has no
+// availability group, it renames the server, requests a restart of sqlservr and returns errRestarting.
 func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
@@ -279,7 +282,8 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 	case name == "" && registered != "":
 		return errors.New("the server does not know its name yet")
 	case row.Int("group_count") > 0:
-		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: %s",
+		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: "+
+			"this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: %s",
 			name, want, advice.For(srv.Config.Namespace, srv.Config.Name).Reinit(srv.Identity.Pod))
 	case !mayChange:
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
@@ -304,8 +308,8 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 // errRestarting means that the server was renamed and is not ready until it has restarted.
 var errRestarting = errors.New("the server restarts under its new name")
 
-// DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that fails,
-// it logs in as the operator's login, and owner is empty.
+// DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that
+// fails, it logs in as the operator's login, and owner is empty.
 func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
 	if c, err = srv.DialSysadmin(ctx); err == nil {
 		return c, OperatorLogin, nil
@@ -316,6 +320,6 @@ func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner strin
 	return c, "", err
 }
 
-// ReadyAge is the maximum age of the last successful login check for /ready. It tolerates brief login failures before the pod is
-// removed from its Services.
+// ReadyAge is the maximum age of the last successful login check for /ready. It tolerates brief login failures before
+// the pod is removed from its Services.
 const ReadyAge = 2*LoginInterval + LoginTimeout

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// A person has disabled sa, then deleted the group and created it again over its volumes: the Secret of the operator's login is
-// another one, and the password on the volumes is the old one.
+// A person has disabled sa, then deleted the group and created it again over its volumes: the Secret of the operator's
+// login is another one, and the password on the volumes is the old one.
 func TestOwnLogin_LetsTheOperatorInWhenTheGroupWasCreatedAgainWhileSAIsDisabled(t *testing.T) {
 	t.Parallel()
 	s := firstStart()

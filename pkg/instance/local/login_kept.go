@@ -13,8 +13,8 @@ import (
 const (
 	// costlyFrom is the first major version that hashes each password with 100,000 rounds: SQL Server 2025.
 	costlyFrom = 17
-	// On such a server, costlyLoginInterval is the time between two logins of the login check, and costlyOwnInterval that between two tests of
-	// the instance manager's own login.
+	// On such a server, costlyLoginInterval is the time between two logins of the login check, and costlyOwnInterval
+	// that between two tests of the instance manager's own login.
 	costlyLoginInterval = time.Minute
 	costlyOwnInterval   = 10 * time.Minute
 )
@@ -40,7 +40,8 @@ func (k *keptLogin) close() {
 	*k = keptLogin{}
 }
 
-// checkKept runs the login check on the kept session. It returns false, and closes that session, if a new login must be tried.
+// checkKept runs the login check on the kept session. It returns false, and closes that session, if a new
+// login must be tried.
 func (srv *Server) checkKept(ctx context.Context, token string) bool {
 	if srv.kept.conn == nil {
 		return false
@@ -56,12 +57,20 @@ func (srv *Server) checkKept(ctx context.Context, token string) bool {
 	return true
 }
 
-// loginDue reports whether the last login is old, its password has changed, or another loop has trouble with the server.
+// loginDue reports whether the last login is old, its password has changed, or another loop has trouble
+// with the server.
 func (srv *Server) loginDue() bool {
 	v := srv.View.Snapshot()
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
-	trouble := v.Diagnostics.Failures > 0 || v.Diagnostics.Error != "" || v.AdminAt > v.AcceptedAt || (srv.Config.Group != "" && !v.LocalKnown)
-	return trouble || err != nil || password != srv.kept.password || !v.Accepted || srv.Clock.Now().Mono-v.AcceptedAt >= costlyLoginInterval
+	trouble := v.Diagnostics.Failures > 0 ||
+		v.Diagnostics.Error != "" ||
+		v.AdminAt > v.AcceptedAt ||
+		(srv.Config.Group != "" && !v.LocalKnown)
+	return trouble ||
+		err != nil ||
+		password != srv.kept.password ||
+		!v.Accepted ||
+		srv.Clock.Now().Mono-v.AcceptedAt >= costlyLoginInterval
 }
 
 // ownLoginDue reports whether the instance manager's own login must be tested.

@@ -97,7 +97,9 @@ func TestLoginCheck_LogsInAtOnceAfterTrouble(t *testing.T) {
 		"diagnostics are shut out": func(s *checkedServer) { s.View.Diagnostics.Error = "logon trigger" },
 		"administrator connection": func(s *checkedServer) { s.View.AdminAt = s.Clock.Now().Mono },
 		"a restart":                func(s *checkedServer) { s.BeginStart(nil, ""); s.View.LocalKnown = true },
-		"a new password":           func(s *checkedServer) { write(s.t, s.Options.OperatorPasswordFile, "Op-2-password") },
+		"a new password": func(s *checkedServer) {
+			write(s.t, s.Options.OperatorPasswordFile, "Op-2-password")
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withChecks(t, "17.0.1000.7", func(t *testing.T, s *checkedServer) {
@@ -118,7 +120,8 @@ func TestLoginCheck_AKeptSessionHidesRefusedLoginsForAMinuteAtMost(t *testing.T)
 		s.sql.down = true
 		s.logins(costlyLoginInterval + ReadyAge - LoginInterval)
 		if v := s.View.Snapshot(); s.Clock.Now().Mono-v.CheckedAt() <= ReadyAge || v.LoginProblem == "" {
-			t.Errorf("the last check is %s old, and the problem is %q", s.Clock.Now().Mono-v.CheckedAt(), v.LoginProblem)
+			t.Errorf("the last check is %s old, and the problem is %q",
+				s.Clock.Now().Mono-v.CheckedAt(), v.LoginProblem)
 		}
 	})
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// dialOperator logs in as kubectl_mssql. After its Secret has changed, the server has the old password until the login loop
-// sets the new one. So this tries the one that worked last, and then the Secret's: in this order one of them works, whenever the
-// change happens.
+// dialOperator logs in as kubectl_mssql. After its Secret has changed, the server has the old password until the login
+// loop sets the new one. So this tries the one that worked last, and then the Secret's: in this order one of them
+// works, whenever the change happens.
 func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -28,8 +28,8 @@ func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	return srv.Dial(ctx, OperatorLogin, password)
 }
 
-// followOperatorSecret sets the password of kubectl_mssql to that of its Secret, which the server has refused, and tests it. If
-// it cannot be set and the old one still works, the server stays ready.
+// followOperatorSecret sets the password of kubectl_mssql to that of its Secret, which the server has refused, and
+// tests it. If it cannot be set and the old one still works, the server stays ready.
 func (srv *Server) followOperatorSecret(ctx context.Context, token string, refusal error) error {
 	err := srv.makeOperatorLogin(ctx, isLockedOut(refusal))
 	if err == nil {
@@ -48,8 +48,9 @@ func isLockedOut(err error) bool {
 	return errors.As(err, &e) && e.Has(18486)
 }
 
-// setOperatorPassword sets the password of kubectl_mssql. A password policy must not keep the operator out, so the policy is
-// suspended for the statement if it has locked the login, or refuses the password because of its age or history (15114, 15115).
+// setOperatorPassword sets the password of kubectl_mssql. A password policy must not keep the operator out, so the
+// policy is suspended for the statement if it has locked the login, or refuses the password because of its age or
+// history (15114, 15115).
 func setOperatorPassword(ctx context.Context, c mssql.Conn, password string, locked bool) error {
 	var err error
 	if !locked {

@@ -22,13 +22,25 @@ func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 		has  string
 	}{
 		{what: "first start", do: func() error { return m.checkLogin(t.Context(), "t") }, has: "Op-1-password"},
-		{what: "the file has changed", do: func() error { write(t, m.Options.OperatorPasswordFile, "Op-2-password"); return nil }, has: "Op-1-password"},
-		{what: "no sysadmin can set it", do: func() error {
-			s.disabled = map[string]bool{SALogin: true, ManagerLogin: true}
-			defer clear(s.disabled)
-			return m.checkLogin(t.Context(), "t")
-		}, has: "Op-1-password"},
-		{what: "it is set, but not tested yet", do: func() error { return m.makeOperatorLogin(t.Context(), false) }, has: "Op-2-password"},
+		{
+			what: "the file has changed",
+			do:   func() error { write(t, m.Options.OperatorPasswordFile, "Op-2-password"); return nil },
+			has:  "Op-1-password",
+		},
+		{
+			what: "no sysadmin can set it",
+			do: func() error {
+				s.disabled = map[string]bool{SALogin: true, ManagerLogin: true}
+				defer clear(s.disabled)
+				return m.checkLogin(t.Context(), "t")
+			},
+			has: "Op-1-password",
+		},
+		{
+			what: "it is set, but not tested yet",
+			do:   func() error { return m.makeOperatorLogin(t.Context(), false) },
+			has:  "Op-2-password",
+		},
 		{what: "it is tested", do: func() error { return m.checkLogin(t.Context(), "t") }, has: "Op-2-password"},
 	} {
 		if err := step.do(); err != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ManagerLogin is the instance manager's own login, a member of sysadmin. It is created as sa at the first start. After that,
-// users can disable or rename sa, or change its password.
+// ManagerLogin is the instance manager's own login, a member of sysadmin. It is created as sa at the first start. After
+// that, users can disable or rename sa, or change its password.
 const ManagerLogin = "kubectl_mssql_manager"
 
 const (
@@ -61,13 +61,14 @@ func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 	return nil, err
 }
 
-// errOwnLogin means that the instance manager cannot log in as sysadmin, which an administrator must fix. The server keeps
-// running, but work that needs sysadmin is not done.
-var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager cannot log in as " + ManagerLogin + ", and sa not with the password of its Secret. " +
+// errOwnLogin means that the instance manager cannot log in as sysadmin, which an administrator must fix. The server
+// keeps running, but work that needs sysadmin is not done.
+var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager cannot log in as " + ManagerLogin +
+	", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
-// KeepOwnLogin returns a session of the instance manager's own login, and creates the login as sa if it is missing. If the
-// password cannot be stored, it returns a session of sa. The caller must close the session.
+// KeepOwnLogin returns a session of the instance manager's own login, and creates the login as sa if it is missing. If
+// the password cannot be stored, it returns a session of sa. The caller must close the session.
 func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.ownTriedAt = srv.Clock.Now().Mono
 	c, err := srv.DialOwn(ctx)
@@ -92,8 +93,8 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	return srv.DialOwn(ctx)
 }
 
-// makeOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first, so that
-// a crash cannot lose it.
+// makeOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first,
+// so that a crash cannot lose it.
 func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	password, err := RandomPassword()
 	if err != nil {
@@ -115,12 +116,14 @@ func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	return nil
 }
 
-// FollowSASecret sets the password of sa from its Secret if the Secret has changed since it was last applied, even while the
-// instance manager was not running. Otherwise it keeps a password that a user has set with T-SQL.
+// FollowSASecret sets the password of sa from its Secret if the Secret has changed since it was last applied, even
+// while the instance manager was not running. Otherwise it keeps a password that a user has set with T-SQL.
 func (srv *Server) FollowSASecret(ctx context.Context) error {
-	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it applied
-	// the Secret now, the primary's older password could replace it unnoticed.
-	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) && srv.LoginMode() != objectsync.Report && srv.LoginRecord().Complete {
+	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it
+	// applied the Secret now, the primary's older password could replace it unnoticed.
+	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) &&
+		srv.LoginMode() != objectsync.Report &&
+		srv.LoginRecord().Complete {
 		return nil
 	}
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
@@ -160,8 +163,8 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 	return srv.Login.Applied(own, mark)
 }
 
-// NoteSASecret records on a secondary that sa has the password of its Secret. Otherwise this server would, as the primary,
-// overwrite a password that a person has set since.
+// NoteSASecret records on a secondary that sa has the password of its Secret. Otherwise this server would, as the
+// primary, overwrite a password that a person has set since.
 func (srv *Server) NoteSASecret(here []ag.Login) {
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
 	own := srv.Login.Get()
@@ -169,12 +172,14 @@ func (srv *Server) NoteSASecret(here []ag.Login) {
 	if err != nil || own.Password == "" || mark == own.SASecret {
 		return
 	}
-	if i := slices.IndexFunc(here, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); i >= 0 && here[i].Hash.Of(wanted) {
+	if i := slices.IndexFunc(here, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); i >= 0 &&
+		here[i].Hash.Of(wanted) {
 		srv.LogOnce("password of sa", srv.Login.Applied(own, mark))
 	}
 }
 
-// PasswordWorks reports whether password is correct for the login, even if the login is disabled or the password has expired.
+// PasswordWorks reports whether password is correct for the login, even if the login is disabled or the
+// password has expired.
 func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (bool, error) {
 	return passwordWorks(ctx, srv.Dial, login, password)
 }

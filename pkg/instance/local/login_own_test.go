@@ -40,7 +40,8 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	if len(password) < 32 {
 		t.Fatalf("%s has no long password", ManagerLogin)
 	}
-	if info, err := os.Stat(filepath.Join(m.Options.DataDir, volume.LoginFileName)); err != nil || info.Mode().Perm() != 0o640 {
+	if info, err := os.Stat(filepath.Join(m.Options.DataDir, volume.LoginFileName)); err != nil ||
+		info.Mode().Perm() != 0o640 {
 		t.Errorf("the file of the password: %v, %v", info, err)
 	}
 	s.rename(SALogin, "boss")
@@ -61,17 +62,31 @@ func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 		change func(t *testing.T, s *loginServer, m *Server)
 		want   string
 	}{
-		"renamed and disabled, while the manager was away": {change: func(t *testing.T, _ *loginServer, m *Server) { write(t, m.Options.SAPasswordFile, "Sa-2-password") }, want: "Sa-2-password"},
-		"the resource was created again": {change: func(_ *testing.T, s *loginServer, m *Server) {
-			s.passwords["boss"] = "other"
-			m.Config.UID = "uid-2"
-		}, want: "Sa-1-password"},
-		"set by a person already, with a history": {change: func(t *testing.T, s *loginServer, m *Server) {
-			s.passwords["boss"] = "Sa-2-password"
-			s.history = true
-			write(t, m.Options.SAPasswordFile, "Sa-2-password")
-		}, want: "Sa-2-password"},
-		"the same Secret": {change: func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" }, want: "of a person"},
+		"renamed and disabled, while the manager was away": {
+			change: func(t *testing.T, _ *loginServer, m *Server) {
+				write(t, m.Options.SAPasswordFile, "Sa-2-password")
+			},
+			want: "Sa-2-password",
+		},
+		"the resource was created again": {
+			change: func(_ *testing.T, s *loginServer, m *Server) {
+				s.passwords["boss"] = "other"
+				m.Config.UID = "uid-2"
+			},
+			want: "Sa-1-password",
+		},
+		"set by a person already, with a history": {
+			change: func(t *testing.T, s *loginServer, m *Server) {
+				s.passwords["boss"] = "Sa-2-password"
+				s.history = true
+				write(t, m.Options.SAPasswordFile, "Sa-2-password")
+			},
+			want: "Sa-2-password",
+		},
+		"the same Secret": {
+			change: func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" },
+			want:   "of a person",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -95,8 +110,8 @@ func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 	}
 }
 
-// A rollout brings another Secret: the replicas restart first, and the primary's older password is copied to them. Who becomes
-// the primary then has the new Secret, and sa gets its password.
+// A rollout brings another Secret: the replicas restart first, and the primary's older password is copied to them. Who
+// becomes the primary then has the new Secret, and sa gets its password.
 func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
@@ -136,7 +151,8 @@ func TestOwnLogin_ThatIsLostIsMadeAgain(t *testing.T) {
 		s.disabled[SALogin] = true
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
-		if p := m.View.Snapshot().OwnLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") || strings.Contains(p, "Sa-1") {
+		if p := m.View.Snapshot().OwnLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") ||
+			strings.Contains(p, "Sa-1") {
 			t.Fatalf("problem: %q", p)
 		}
 		s.disabled[SALogin] = false

@@ -58,7 +58,11 @@ func (s *loginServer) dial(_ context.Context, user, password string) (mssql.Conn
 		return nil, &ag.Error{Kind: ag.ErrLogin, Number: 18456, Message: "Login failed for user '" + user + "'."}
 	}
 	if s.disabled[user] {
-		return nil, &ag.Error{Kind: ag.ErrLogin, Number: 18470, Message: "Login failed for user '" + user + "'. Reason: The account is disabled."}
+		return nil, &ag.Error{
+			Kind:    ag.ErrLogin,
+			Number:  18470,
+			Message: "Login failed for user '" + user + "'. Reason: The account is disabled.",
+		}
 	}
 	return &loginConn{s: s}, nil
 }
@@ -82,7 +86,11 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 		for _, password := range []string{"Op-1-password", "Op-2-password", "Sa-1-password", "Sa-2-password"} {
 			if batch == tsql.SetLoginPassword(user, password).Text() {
 				if s.history && s.passwords[user] == password {
-					return nil, &ag.Error{Kind: ag.ErrMsg, Number: 15115, Message: "Password validation failed. The password cannot be used at this time."}
+					return nil, &ag.Error{
+						Kind:    ag.ErrMsg,
+						Number:  15115,
+						Message: "Password validation failed. The password cannot be used at this time.",
+					}
 				}
 				s.passwords[user] = password
 			}
@@ -92,7 +100,11 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	case batch == tsql.SAName():
 		return []mssql.Result{mssqltest.Table([]string{tsql.SANameColumn}, []any{s.sa})}, nil
 	case batch == tsql.ServerNames():
-		return []mssql.Result{mssqltest.Table([]string{"server_name", "registered_name", "group_count"}, []any{s.name, s.registered, s.groups})}, nil
+		return []mssql.Result{
+			mssqltest.Table(
+				[]string{"server_name", "registered_name", "group_count"}, []any{s.name, s.registered, s.groups},
+			),
+		}, nil
 	case strings.Contains(batch, "sp_addserver"):
 		s.registered = "ag1-0"
 	case strings.HasSuffix(batch, " AS token;"):
@@ -126,7 +138,13 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 }
 
 func firstStart() *loginServer {
-	return &loginServer{passwords: map[string]string{SALogin: "Sa-1-password"}, sa: SALogin, disabled: map[string]bool{}, name: "AG1-0", registered: "AG1-0"}
+	return &loginServer{
+		passwords:  map[string]string{SALogin: "Sa-1-password"},
+		sa:         SALogin,
+		disabled:   map[string]bool{},
+		name:       "AG1-0",
+		registered: "AG1-0",
+	}
 }
 
 func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
@@ -184,7 +202,11 @@ func TestLogin_GivesAdviceOnlyWhenRefusalsLast(t *testing.T) {
 		for _, tt := range []struct {
 			after  time.Duration
 			advice bool
-		}{{after: 0, advice: false}, {after: 50 * time.Second, advice: false}, {after: 11 * time.Second, advice: true}} {
+		}{
+			{after: 0, advice: false},
+			{after: 50 * time.Second, advice: false},
+			{after: 11 * time.Second, advice: true},
+		} {
 			time.Sleep(tt.after)
 			err := m.checkLogin(context.Background(), "t")
 			if err == nil || strings.Contains(err.Error(), "ALTER LOGIN") != tt.advice {
@@ -199,7 +221,9 @@ func TestServerName_ThatIsNotToldYetIsNotCorrected(t *testing.T) {
 	s := firstStart()
 	s.name = ""
 	m := newLoginBench(t, s)
-	if err := m.checkLogin(context.Background(), "t"); err == nil || errors.Is(err, errRestarting) || len(m.restarts) != 0 {
+	if err := m.checkLogin(context.Background(), "t"); err == nil ||
+		errors.Is(err, errRestarting) ||
+		len(m.restarts) != 0 {
 		t.Errorf("got %v and %d restarts", err, len(m.restarts))
 	}
 }
@@ -221,13 +245,25 @@ func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 		change func(s *loginServer)
 		want   string
 	}{
-		{name: "a server that is not up yet", change: func(s *loginServer) { s.down = true }, want: "connection refused"},
-		{name: "neither password is the server's", change: func(s *loginServer) { s.passwords = map[string]string{} }, want: "neither sa nor kubectl_mssql can log in"},
-		{name: "a volume of another replica", change: func(s *loginServer) {
-			s.name = "ag1-2"
-			s.registered = "ag1-2"
-			s.groups = 1
-		}, want: "belongs to another replica"},
+		{
+			name:   "a server that is not up yet",
+			change: func(s *loginServer) { s.down = true },
+			want:   "connection refused",
+		},
+		{
+			name:   "neither password is the server's",
+			change: func(s *loginServer) { s.passwords = map[string]string{} },
+			want:   "neither sa nor kubectl_mssql can log in",
+		},
+		{
+			name: "a volume of another replica",
+			change: func(s *loginServer) {
+				s.name = "ag1-2"
+				s.registered = "ag1-2"
+				s.groups = 1
+			},
+			want: "belongs to another replica",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -297,8 +333,13 @@ func count(batches []string, part string) int {
 func TestCheckPolicy_RefusesWhatTheServerWould(t *testing.T) {
 	t.Parallel()
 	for password, ok := range map[string]bool{
-		"Abcdef12": true, "abcdefg!1": true, "ABCDEFGH1!": true,
-		"Abcd12!": false, "abcdefgh1": false, "abcdefgh": false, strings.Repeat("aB1", 43): false,
+		"Abcdef12":                true,
+		"abcdefg!1":               true,
+		"ABCDEFGH1!":              true,
+		"Abcd12!":                 false,
+		"abcdefgh1":               false,
+		"abcdefgh":                false,
+		strings.Repeat("aB1", 43): false,
 	} {
 		if got := CheckPolicy(password) == nil; got != ok {
 			t.Errorf("%q: accepted %t, want %t", password, got, ok)
@@ -316,7 +357,9 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	}
 	write(t, filepath.Join(m.Options.StateDir(), volume.FirstStartFileName), "")
 	err := m.checkLogin(context.Background(), "t")
-	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
+	if err == nil ||
+		!strings.Contains(err.Error(), "first start of the server is not complete") ||
+		strings.Contains(err.Error(), "ALTER LOGIN") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An empty password is an
-// error.
+// ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An
+// empty password is an error.
 func ReadPassword(path string) (string, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -29,8 +29,9 @@ func ReadPassword(path string) (string, error) {
 	return p, nil
 }
 
-// FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it returns a random one,
-// which is used to create the instance manager's own login. sa gets the Secret's password once the Secret exists again.
+// FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it
+// returns a random one, which is used to create the instance manager's own login. sa gets the Secret's
+// password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
 	srv.randomSA.Store(nil)
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
@@ -45,8 +46,8 @@ func (srv *Server) FirstSAPassword() (string, error) {
 	return password, nil
 }
 
-// saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a login
-// error, so that callers try the other logins.
+// saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a
+// login error, so that callers try the other logins.
 func (srv *Server) saPassword() (string, error) {
 	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
@@ -58,8 +59,8 @@ func (srv *Server) saPassword() (string, error) {
 	return password, err
 }
 
-// CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa, the
-// server exits at its first start without a clear message.
+// CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa,
+// the server exits at its first start without a clear message.
 func CheckPolicy(password string) error {
 	var upper, lower, digit, other int
 	for _, r := range password {
@@ -78,7 +79,8 @@ func CheckPolicy(password string) error {
 	case n < 8 || n > 128:
 		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", n)
 	case upper+lower+digit+other < 3:
-		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these classes: uppercase letters, lowercase letters, digits, symbols")
+		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
+			"classes: uppercase letters, lowercase letters, digits, symbols")
 	}
 	return nil
 }

@@ -12,7 +12,10 @@ import (
 
 func TestWithoutItsSecretSAKeepsItsPasswordAndTheServerComesUp(t *testing.T) {
 	t.Parallel()
-	for name, ownLogin := range map[string]bool{"the manager has its own login": true, "a volume of release 0.1.0 has none": false} {
+	for name, ownLogin := range map[string]bool{
+		"the manager has its own login":      true,
+		"a volume of release 0.1.0 has none": false,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := firstStart()

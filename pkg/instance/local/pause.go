@@ -13,8 +13,8 @@ func (srv *Server) AlignPauses() {
 	srv.aligned = true
 }
 
-// Until returns the length of a pause of at most d between two rounds of a loop. Waking the process costs more than most
-// rounds, so after [Server.AlignPauses] the loops wake together.
+// Until returns the length of a pause of at most d between two rounds of a loop. Waking the process costs more than
+// most rounds, so after [Server.AlignPauses] the loops wake together.
 func (srv *Server) Until(d time.Duration) time.Duration {
 	if !srv.aligned {
 		return d

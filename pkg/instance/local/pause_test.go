@@ -23,7 +23,8 @@ func TestPause_AlignedLoopsWakeTogetherAndNeverLater(t *testing.T) {
 			began := time.Now()
 			srv.Pause(t.Context(), 2*time.Second)
 			if took := time.Since(began); took <= 0 || took > 2*time.Second || time.Since(origin)%(2*time.Second) != 0 {
-				t.Errorf("after %s of work the pause took %s, and ended %s after the start", work, took, time.Since(origin))
+				t.Errorf("after %s of work the pause took %s, and ended %s after the start",
+					work, took, time.Since(origin))
 			}
 		}
 	})

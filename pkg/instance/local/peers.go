@@ -22,8 +22,8 @@ type PeerClient interface {
 	BackupFacts(ctx context.Context, p managerapi.Peer) (managerapi.BackupFacts, error)
 }
 
-// CachingDialer connects by name, and falls back to the name's last address, so that a DNS outage does not make the other
-// replicas unreachable (I5).
+// CachingDialer connects by name, and falls back to the name's last address, so that a DNS outage does not make the
+// other replicas unreachable (I5).
 type CachingDialer struct {
 	dialer net.Dialer
 	mu     sync.Mutex

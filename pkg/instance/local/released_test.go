@@ -26,9 +26,16 @@ func TestReleased_MaxServerMemoryStillFollowsTheLimit(t *testing.T) {
 			srv.Config.MSSQLConf = map[string]string{"memory.memorylimitmb": "8192"}
 			file := filepath.Join(srv.Options.StateDir(), filepath.Base(name))
 			set, err := strconv.ParseInt(r.Lines(name)[0], 10, 64)
-			answer := mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.MaxServerMemoryColumn}, []any{set})}}
+			answer := mssqltest.Answer{
+				Results: []mssql.Result{mssqltest.Table([]string{tsql.MaxServerMemoryColumn}, []any{set})},
+			}
 			server := mssqltest.New(mssqltest.Rule{Contains: tsql.MaxServerMemory(), Answer: answer})
-			if err = errors.Join(err, os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, r.Read(name), 0o600), srv.limitMemory(t.Context(), server)); err != nil {
+			if err = errors.Join(
+				err,
+				os.Mkdir(filepath.Dir(file), 0o700),
+				os.WriteFile(file, r.Read(name), 0o600),
+				srv.limitMemory(t.Context(), server),
+			); err != nil {
 				t.Fatal(err)
 			}
 			if now, _ := os.ReadFile(file); bytes.Equal(now, r.Read(name)) {

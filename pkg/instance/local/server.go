@@ -38,8 +38,8 @@ type Server struct {
 	DialContained DialFunc
 	// Peers calls the instance managers of the other replicas.
 	Peers PeerClient
-	// AtStart gets a sysadmin session after each start of sqlservr, before the server counts as ready, and reports whether sqlservr
-	// must restart first. It can be nil.
+	// AtStart gets a sysadmin session after each start of sqlservr, before the server counts as ready, and reports
+	// whether sqlservr must restart first. It can be nil.
 	AtStart func(context.Context, mssql.Conn) (restart bool)
 	// Omit disables safety rules. Only the simulation sets it, to prove that a rule is needed.
 	Omit ag.Omit
@@ -51,7 +51,8 @@ type Server struct {
 	Login   *volume.LoginFile
 	// Starts counts the starts of sqlservr in this run.
 	Starts atomic.Int64
-	// Responded is called, if it is set, when the server has opened its system databases: it accepts logins, or is upgrading them.
+	// Responded is called, if it is set, when the server has opened its system databases: it accepts
+	// logins, or is upgrading them.
 	Responded atomic.Pointer[func()]
 
 	// origin is the time from which pauses are aligned, if they are.
@@ -70,7 +71,8 @@ type Server struct {
 	// ownRefused is true if the server refused the last attempt with the manager's own login.
 	ownRefused atomic.Bool
 
-	// Only the login loop uses these: its session, when it last tried the manager's own login, and in which start it renamed the server.
+	// Only the login loop uses these: its session, when it last tried the manager's own login, and in
+	// which start it renamed the server.
 	kept       keptLogin
 	ownTriedAt time.Duration
 	renamedIn  int64
@@ -85,7 +87,15 @@ type Server struct {
 
 // NewServer returns a server in the phase "preparing". The caller sets the run, the clock, the dialers and the peers.
 func NewServer(o config.Options, cfg config.Config, id config.Identity, files volume.Files, log *slog.Logger) *Server {
-	srv := &Server{Options: o, Config: cfg, Identity: id, Log: log, Objects: files.Objects, Login: files.Login, restarts: NewWake()}
+	srv := &Server{
+		Options:  o,
+		Config:   cfg,
+		Identity: id,
+		Log:      log,
+		Objects:  files.Objects,
+		Login:    files.Login,
+		restarts: NewWake(),
+	}
 	srv.View.Phase, srv.View.HealthCheckOff, srv.View.Read = PhasePreparing, cfg.HealthCheckOff, NewWake()
 	return srv
 }
@@ -99,7 +109,8 @@ func (srv *Server) BeginStart(problems []string, certificate string) {
 	srv.certificate.give(certificate)
 }
 
-// RestartRequests receives a value when sqlservr needs a clean restart, because the server was renamed or tempdb was moved.
+// RestartRequests receives a value when sqlservr needs a clean restart, because the server was renamed or
+// tempdb was moved.
 func (srv *Server) RestartRequests() <-chan struct{} { return srv.restarts }
 
 // HasLease reports whether a Lease decides which replica may write.
@@ -147,8 +158,8 @@ func (srv *Server) LoadConfig() (config.Config, error) {
 	return srv.reloader.Load(srv.Options.ConfigFile)
 }
 
-// CurrentConfig rereads the configuration file, for the few settings that apply without a restart. If the file cannot be read,
-// it returns the configuration from startup.
+// CurrentConfig rereads the configuration file, for the few settings that apply without a restart. If the file cannot
+// be read, it returns the configuration from startup.
 func (srv *Server) CurrentConfig() config.Config {
 	if now, err := srv.LoadConfig(); err == nil {
 		return now
@@ -156,8 +167,8 @@ func (srv *Server) CurrentConfig() config.Config {
 	return srv.Config
 }
 
-// Replicas returns the group's current replicas from the configuration file, because the group can be scaled while this process
-// runs. If the file cannot be read, it returns those from startup.
+// Replicas returns the group's current replicas from the configuration file, because the group can be scaled while this
+// process runs. If the file cannot be read, it returns those from startup.
 func (srv *Server) Replicas() []config.Replica {
 	if now, err := srv.LoadConfig(); err == nil {
 		return now.Replicas

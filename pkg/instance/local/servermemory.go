@@ -19,8 +19,8 @@ import (
 // maxMemoryName is the file with the max server memory that the manager set last.
 const maxMemoryName = "max-server-memory"
 
-// limitMemory sets max server memory to nine tenths of the process's limit, at each start. SQL Server allocates the rest
-// outside its memory manager; without that reserve the kernel kills it after a seeding.
+// limitMemory sets max server memory to nine tenths of the process's limit, at each start. SQL Server allocates the
+// rest outside its memory manager; without that reserve the kernel kills it after a seeding.
 func (srv *Server) limitMemory(ctx context.Context, c mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()

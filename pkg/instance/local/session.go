@@ -17,7 +17,8 @@ type Session struct {
 	conn mssql.Conn
 	// question caches the batch that Read sends.
 	question string
-	// admin is the fallback to the administrator connection. It is nil except in the session that renews the write lease.
+	// admin is the fallback to the administrator connection. It is nil except in the session that renews
+	// the write lease.
 	admin *dacConn
 }
 
@@ -90,8 +91,8 @@ func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
 	return time.Duration(row.Int("alter_ms")) * time.Millisecond, nil
 }
 
-// Renew renews the write lease. now is the time at which the caller recorded the renewal as sent. The server rejects the
-// statement if it runs more than the statement timeout after that (R5).
+// Renew renews the write lease. now is the time at which the caller recorded the renewal as sent. The server rejects
+// the statement if it runs more than the statement timeout after that (R5).
 func (s *Session) Renew(ctx context.Context, local State, now time.Duration) error {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -107,8 +108,8 @@ func (s *Session) Renew(ctx context.Context, local State, now time.Duration) err
 // NewSession returns a session that logs in on first use.
 func (srv *Server) NewSession() *Session { return &Session{srv: srv} }
 
-// NewLeaseSession returns the session that renews the write lease. If the normal port does not respond, it falls back to
-// the dedicated administrator connection, but only while suspect says that the server may be the primary.
+// NewLeaseSession returns the session that renews the write lease. If the normal port does not respond, it falls back
+// to the dedicated administrator connection, but only while suspect says that the server may be the primary.
 func (srv *Server) NewLeaseSession(suspect func(Facts) lease.Server) *Session {
 	return &Session{srv: srv, admin: &dacConn{suspect: suspect}}
 }

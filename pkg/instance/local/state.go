@@ -25,8 +25,8 @@ const SALogin = "sa"
 // DialFunc opens a session with the server in this container.
 type DialFunc func(ctx context.Context, user, password string) (mssql.Conn, error)
 
-// Loopback returns a dialer for a port on 127.0.0.1. It does not verify the certificate, because no other process can listen
-// on that port while sqlservr does; it records it for checkCertificate.
+// Loopback returns a dialer for a port on 127.0.0.1. It does not verify the certificate, because no other process can
+// listen on that port while sqlservr does; it records it for checkCertificate.
 func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "") }
 
 // LoopbackTo is [Server.Loopback] with logins that name a database.
@@ -35,8 +35,14 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
 	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		c, err := d.Dial(ctx, address, mssql.Login{
-			User: user, Database: database, Password: func(context.Context) (string, error) { return password, nil },
-			TLS: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, VerifyConnection: srv.certificate.show}, //nolint:gosec // see above
+			User:     user,
+			Database: database,
+			Password: func(context.Context) (string, error) { return password, nil },
+			TLS: &tls.Config{
+				InsecureSkipVerify: true,
+				MinVersion:         tls.VersionTLS12,
+				VerifyConnection:   srv.certificate.show,
+			}, //nolint:gosec // see above
 		})
 		return c, explainTrigger(err)
 	}
@@ -60,8 +66,8 @@ type State struct {
 	LeaseOff   bool
 	// Pending is how long a configuration change has been waiting to commit.
 	Pending time.Duration
-	// Primary is the replica that this server considers the primary. It is used for display and for failsafe answers, never as
-	// proof of authority.
+	// Primary is the replica that this server considers the primary. It is used for display and for failsafe answers,
+	// never as proof of authority.
 	Primary    string
 	Configured []ag.ConfiguredReplica
 	// Databases are read separately, and may be older than the other fields.
@@ -76,8 +82,11 @@ func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (St
 		return State{}, err
 	}
 	if len(results) != tsql.ManagerStateSets || len(results[0].Rows) != 1 {
-		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf(
-			"the server returned %d result sets instead of %d", len(results), tsql.ManagerStateSets)}
+		return State{}, &ag.Error{
+			Kind: ag.ErrUnknown,
+			Message: fmt.Sprintf(
+				"the server returned %d result sets instead of %d", len(results), tsql.ManagerStateSets),
+		}
 	}
 	s := State{Received: received, Role: ag.RoleNone}
 	s.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
@@ -97,7 +106,8 @@ func (s *State) readGroup(row mssql.Row) {
 	s.Sequence = row.Int("sequence_number")
 	s.K = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
 	s.Role = mssql.Word(row, "role", ag.Roles)
-	s.FailoverPending = s.Role == ag.RoleResolving && mssql.Word(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
+	s.FailoverPending = s.Role == ag.RoleResolving &&
+		mssql.Word(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
 	s.Primary = row.Text("primary_replica")
 	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
 	if row.Null("lease_ticks") {
@@ -115,13 +125,14 @@ func (s *State) readGroup(row mssql.Row) {
 func (s *State) readReplicas(r mssql.Result) {
 	for _, row := range r.All() {
 		s.Configured = append(s.Configured, ag.ConfiguredReplica{
-			Server: row.Text("replica_server_name"), Mode: mssql.Word(row, "availability_mode", ag.Modes),
+			Server: row.Text("replica_server_name"),
+			Mode:   mssql.Word(row, "availability_mode", ag.Modes),
 		})
 	}
 }
 
-// Expiry returns the deadline, on the server's clock, for a statement that is sent at now with the timeout q (R5). The server's
-// clock was at least serverTime when the response arrived, so the deadline is never more than q after now.
+// Expiry returns the deadline, on the server's clock, for a statement that is sent at now with the timeout q (R5). The
+// server's clock was at least serverTime when the response arrived, so the deadline is never more than q after now.
 func (s State) Expiry(now, q time.Duration) time.Time {
 	return s.serverTime.Add(now - s.Received + q)
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// SysadminSession is a sysadmin session with the local server. It connects on first use and keeps the connection until Close.
+// SysadminSession is a sysadmin session with the local server. It connects on first use and keeps the
+// connection until Close.
 type SysadminSession struct {
 	dial func(context.Context) (mssql.Conn, error)
 	conn mssql.Conn
@@ -77,14 +78,22 @@ func (srv *Server) WithSysadmin(ctx context.Context, do func(mssql.Conn) error) 
 }
 
 // WithSysadminFor is [Server.WithSysadmin] with one timeout for the login and do together.
-func (srv *Server) WithSysadminFor(ctx context.Context, timeout time.Duration, do func(context.Context, mssql.Conn) error) error {
+func (srv *Server) WithSysadminFor(
+	ctx context.Context,
+	timeout time.Duration,
+	do func(context.Context, mssql.Conn) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return srv.WithSysadmin(ctx, func(c mssql.Conn) error { return do(ctx, c) })
 }
 
 // SysadminRows runs a batch in a new sysadmin session, and returns the rows of its first result set.
-func (srv *Server) SysadminRows(ctx context.Context, timeout time.Duration, batch string) (rows []mssql.Row, err error) {
+func (srv *Server) SysadminRows(
+	ctx context.Context,
+	timeout time.Duration,
+	batch string,
+) (rows []mssql.Row, err error) {
 	err = srv.WithSysadminFor(ctx, timeout, func(ctx context.Context, c mssql.Conn) (err error) {
 		rows, err = mssql.Rows(c.Query(ctx, batch))
 		return err

@@ -24,8 +24,8 @@ const (
 	PhaseFenced    Phase = "fenced"
 )
 
-// View holds the observations that the loops of one run share with each other, the probes and the status. Every field is
-// guarded by mu.
+// View holds the observations that the loops of one run share with each other, the probes and the status.
+// Every field is guarded by mu.
 type View struct {
 	// Read wakes one loop after each reading of the server's role or databases.
 	Read Wake
@@ -173,7 +173,8 @@ func (v *View) Saw(s State) {
 		v.LocalProblem = ""
 		v.LastRole = s.Role
 		if !s.LeaseOff {
-			v.NoWriteLease = false // only Msg 47116 proves there is none; on a new primary it may begin with the first renewal
+			// only Msg 47116 proves there is none; on a new primary it may begin with the first renewal
+			v.NoWriteLease = false
 		}
 	})
 }
@@ -246,6 +247,6 @@ type Copies struct {
 	Endpoint   bool
 }
 
-// NewPrimaryFor is how long a primary counts as just promoted. Loops that clients wait for run more often in that time, and
-// others pause.
+// NewPrimaryFor is how long a primary counts as just promoted. Loops that clients wait for run more often
+// in that time, and others pause.
 const NewPrimaryFor = 30 * time.Second

@@ -19,19 +19,23 @@ import (
 // refreshBacklog follows a reading of the copies. A secondary whose copies all follow is asked nothing.
 func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies []managerapi.Copy, primary bool) {
 	busy := slices.DeleteFunc(slices.Clone(copies), func(c managerapi.Copy) bool {
-		return c.Replica != m.Identity.Pod || (!recovers(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
+		return c.Replica != m.Identity.Pod ||
+			(!recovers(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
 	})
 	var read backlogRows
 	if primary || len(busy) > 0 {
 		var err error
-		read, err = readBacklog(ctx, s, slices.ContainsFunc(busy, func(c managerapi.Copy) bool { return c.Sync == ag.SyncReverting }))
+		read, err = readBacklog(ctx, s, slices.ContainsFunc(busy, func(c managerapi.Copy) bool {
+			return c.Sync == ag.SyncReverting
+		}))
 		if ctx.Err() != nil {
 			return
 		}
 		if m.LogOnce("open transactions and recoveries", err); err != nil {
 			s.Close()
 			m.View.Update(func(v *local.View) {
-				if v.Backlog != nil { // the work counts until it expires, or one failed reading would let a repair interrupt it
+				// the work counts until it expires, or one failed reading would let a repair interrupt it
+				if v.Backlog != nil {
 					v.Backlog = &ag.Backlog{Work: v.Backlog.Work}
 				}
 			})

@@ -15,7 +15,8 @@ import (
 
 const (
 	lookUpTimeout = 5 * time.Second
-	// lookUpKept is how long a result is served again. Everyone who reaches the pod can ask, and failed logins can lock the account.
+	// lookUpKept is how long a result is served again. Everyone who reaches the pod can ask, and failed
+	// logins can lock the account.
 	lookUpKept = 15 * time.Second
 )
 

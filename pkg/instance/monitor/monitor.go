@@ -52,10 +52,25 @@ type Monitor struct {
 }
 
 // New returns a Monitor that serves its own metrics and those of the collectors in more.
-func New(server *local.Server, leaseState func() lease.State, objects ServerObjects, more ...prometheus.Collector) *Monitor {
-	m := &Monitor{Server: server, leaseState: leaseState, serverObjects: objects, Registry: prometheus.NewRegistry(), copiesAsked: make(chan chan struct{})}
+func New(
+	server *local.Server,
+	leaseState func() lease.State,
+	objects ServerObjects,
+	more ...prometheus.Collector,
+) *Monitor {
+	m := &Monitor{
+		Server:        server,
+		leaseState:    leaseState,
+		serverObjects: objects,
+		Registry:      prometheus.NewRegistry(),
+		copiesAsked:   make(chan chan struct{}),
+	}
 	m.resolver = net.DefaultResolver
 	m.Registry.MustRegister(more...)
-	m.Registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newViewCollector(m))
+	m.Registry.MustRegister(
+		collectors.NewGoCollector(),
+		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		newViewCollector(m),
+	)
 	return m
 }

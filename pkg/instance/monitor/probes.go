@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// startupState answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an upgrade
-// can take many minutes, and the kubelet must not interrupt it.
+// startupState answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
+// upgrade can take many minutes, and the kubelet must not interrupt it.
 func startupState(v local.Facts) error {
 	if v.Phase == local.PhaseFenced || v.Alive {
 		return nil
@@ -31,8 +31,8 @@ func startupState(v local.Facts) error {
 	return fmt.Errorf("the server is %s", v.Phase)
 }
 
-// liveState answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not help with
-// replication, storage or logins.
+// liveState answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not help
+// with replication, storage or logins.
 func liveState(v local.Facts) error {
 	if v.Phase == local.PhaseStopped && !v.Alive {
 		return errors.New("SQL Server is not running")
@@ -93,11 +93,15 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	if m.ImportPlans != nil {
 		mux.Handle("GET "+upload.PathPlan, m.ImportPlans)
 	}
-	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true})) // a compressor takes a MiB
+	// a compressor takes a MiB
+	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true}))
 	srv := &http.Server{
-		Handler: mux, ReadHeaderTimeout: 2 * time.Second, ReadTimeout: 5 * time.Second,
-		WriteTimeout: 10 * time.Second, IdleTimeout: 60 * time.Second,
-		ErrorLog: slog.NewLogLogger(m.Log.Handler(), slog.LevelDebug),
+		Handler:           mux,
+		ReadHeaderTimeout: 2 * time.Second,
+		ReadTimeout:       5 * time.Second,
+		WriteTimeout:      10 * time.Second,
+		IdleTimeout:       60 * time.Second,
+		ErrorLog:          slog.NewLogLogger(m.Log.Handler(), slog.LevelDebug),
 	}
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()

@@ -23,10 +23,19 @@ func TestProgress(t *testing.T) {
 		readings []position
 		want     string
 	}{
-		"first reading":      {readings: []position{revert(.25)}, want: "reverting 25 -1 false"},
-		"advances":           {readings: []position{revert(unknownShare), revert(.25), revert(.5)}, want: "reverting 50 360 true"},
-		"stands still":       {readings: []position{revert(.25), revert(.5), revert(.5), revert(.5)}, want: "reverting 50 -1 false"},
-		"starts over":        {readings: []position{revert(.25), revert(.5), revert(0), revert(0)}, want: "reverting 0 -1 false"},
+		"first reading": {readings: []position{revert(.25)}, want: "reverting 25 -1 false"},
+		"advances": {
+			readings: []position{revert(unknownShare), revert(.25), revert(.5)},
+			want:     "reverting 50 360 true",
+		},
+		"stands still": {
+			readings: []position{revert(.25), revert(.5), revert(.5), revert(.5)},
+			want:     "reverting 50 -1 false",
+		},
+		"starts over": {
+			readings: []position{revert(.25), revert(.5), revert(0), revert(0)},
+			want:     "reverting 0 -1 false",
+		},
 		"the next phase":     {readings: []position{revert(.25), revert(.5), revert(0)}, want: "reverting 0 -1 true"},
 		"the next work":      {readings: []position{undo("10"), undo("9"), revert(0)}, want: "reverting 0 -1 true"},
 		"only a redo queue":  {readings: []position{redo(400), redo(300)}, want: "recovering -1 540 true"},
@@ -39,7 +48,9 @@ func TestProgress(t *testing.T) {
 		for i, p := range tt.readings {
 			got = ""
 			for _, w := range all.next([]position{p}, time.Duration(i)*3*time.Minute) {
-				got = fmt.Sprintf("%s %d %d %t", w.Kind, ptr.Deref(w.Percent, -1), ptr.Deref(w.LeftSeconds, -1), w.Advancing)
+				got = fmt.Sprintf(
+					"%s %d %d %t", w.Kind, ptr.Deref(w.Percent, -1), ptr.Deref(w.LeftSeconds, -1), w.Advancing,
+				)
 			}
 		}
 		if got != tt.want {
@@ -50,9 +61,18 @@ func TestProgress(t *testing.T) {
 
 func TestProgress_TheRedoQueueCountsWhileThePercentageStands(t *testing.T) {
 	t.Parallel()
-	rows := backlogRows{requests: mssql.Result{Columns: []string{"name", "millionths", "rolls_back"}, Rows: [][]any{{"db", int64(5), int64(0)}}}.All()}
+	rows := backlogRows{
+		requests: mssql.Result{
+			Columns: []string{"name", "millionths", "rolls_back"},
+			Rows:    [][]any{{"db", int64(5), int64(0)}},
+		}.All(),
+	}
 	read := func(queue int64) []position {
-		return rows.positions([]managerapi.Copy{{Database: "db", State: string(ag.DatabaseRecovering), RedoQueue: &queue}})
+		return rows.positions([]managerapi.Copy{{
+			Database:  "db",
+			State:     string(ag.DatabaseRecovering),
+			RedoQueue: &queue,
+		}})
 	}
 	var all progress
 	all.next(read(400), 0)

@@ -15,15 +15,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// CopiesInterval is the interval between readings for metrics. copiesTimeout is the initial timeout of a reading, which grows up to
-// local.LongestReading. CopiesAge is the age after which a reading is omitted, because stale values look like a constant lag.
+// CopiesInterval is the interval between readings for metrics. copiesTimeout is the initial timeout of a
+// reading, which grows up to local.LongestReading. CopiesAge is the age after which a reading is omitted,
+// because stale values look like a constant lag.
 const (
 	CopiesInterval = 15 * time.Second
 	copiesTimeout  = 5 * time.Second
 	CopiesAge      = 3 * CopiesInterval
 )
 
-// CopiesFresh is the age up to which a status request uses the last reading, which limits the load that requests can cause.
+// CopiesFresh is the age up to which a status request uses the last reading, which limits the load that
+// requests can cause.
 // After that it waits up to reportWait for a new one, which must leave time to answer: the plugin gives up after 2 s.
 const (
 	CopiesFresh = 2 * time.Second
@@ -52,8 +54,8 @@ func (m *Monitor) QueueRounds(ctx context.Context) {
 	}
 }
 
-// refreshCopies reads the state of the database copies into the view, unless the last reading is younger than CopiesFresh. It returns the
-// timeout for the next reading.
+// refreshCopies reads the state of the database copies into the view, unless the last reading is younger than
+// CopiesFresh. It returns the timeout for the next reading.
 func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit time.Duration) time.Duration {
 	v := m.View.Snapshot()
 	if !v.Accepted || !v.Serving() {
@@ -85,7 +87,8 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 	return limit
 }
 
-// askForCopies requests a reading from QueueRounds and waits up to reportWait for it. After a timeout, the view keeps the last reading.
+// askForCopies requests a reading from QueueRounds and waits up to reportWait for it. After a timeout,
+// the view keeps the last reading.
 func (m *Monitor) askForCopies(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
@@ -113,7 +116,8 @@ func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.D
 		return local.Copies{}, err
 	}
 	if len(results) != tsql.ManagerCopiesSets {
-		return local.Copies{}, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.ManagerCopiesSets)
+		return local.Copies{}, fmt.Errorf("the server returned %d result sets instead of %d",
+			len(results), tsql.ManagerCopiesSets)
 	}
 	seen := local.Copies{Known: true, At: m.Clock.Now().Mono}
 	for _, row := range results[0].All() {
@@ -130,14 +134,17 @@ func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.D
 func newCopy(row mssql.Row) managerapi.Copy {
 	const kilobyte = 1024
 	c := managerapi.Copy{
-		Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"),
-		State: string(mssql.Word(row, "database_state", ag.DatabaseStates)), Sync: mssql.Word(row, "synchronization_state", ag.SyncStates),
-		Suspended: row.Bool("is_suspended"), SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
-		SendQueue:  integer(row, "log_send_queue_size", kilobyte),
-		RedoQueue:  integer(row, "redo_queue_size", kilobyte),
-		RedoRate:   row.Int("redo_rate") * kilobyte,
-		LagSeconds: integer(row, "secondary_lag_seconds", 1),
-		LogReuse:   row.Text("log_reuse"),
+		Replica:       strings.ToLower(row.Text("replica_server_name")),
+		Database:      row.Text("database_name"),
+		State:         string(mssql.Word(row, "database_state", ag.DatabaseStates)),
+		Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
+		Suspended:     row.Bool("is_suspended"),
+		SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
+		SendQueue:     integer(row, "log_send_queue_size", kilobyte),
+		RedoQueue:     integer(row, "redo_queue_size", kilobyte),
+		RedoRate:      row.Int("redo_rate") * kilobyte,
+		LagSeconds:    integer(row, "secondary_lag_seconds", 1),
+		LogReuse:      row.Text("log_reuse"),
 	}
 	// SQL Server reports a lag of 0 for a suspended copy, however far behind it is.
 	if c.Suspended || (c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing) {
@@ -162,17 +169,22 @@ func instant(row mssql.Row, column string) *time.Time {
 	return &t
 }
 
-// newSeedings returns the latest seeding of each database and replica, with the progress of its running stream. The rows of history must be
-// sorted newest first.
+// newSeedings returns the latest seeding of each database and replica, with the progress of its running stream. The
+// rows of history must be sorted newest first.
 func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	var out []managerapi.Seeding
 	var urls []string
 	known := map[string]bool{}
 	for _, row := range history.All() {
 		s := managerapi.Seeding{
-			Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"), Source: row.Bool("is_source"),
-			State: row.Text("current_state"), Failure: row.Text("failure_state_desc"), Attempts: row.Int("number_of_attempts"),
-			StartedAt: instant(row, "start_time"), CompletedAt: instant(row, "completion_time"),
+			Replica:     strings.ToLower(row.Text("replica_server_name")),
+			Database:    row.Text("database_name"),
+			Source:      row.Bool("is_source"),
+			State:       row.Text("current_state"),
+			Failure:     row.Text("failure_state_desc"),
+			Attempts:    row.Int("number_of_attempts"),
+			StartedAt:   instant(row, "start_time"),
+			CompletedAt: instant(row, "completion_time"),
 		}
 		key := s.Replica + "/" + s.Database
 		if s.Replica == "" || s.Database == "" || known[key] {
@@ -187,7 +199,8 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 			continue
 		}
 		for _, row := range streams.All() {
-			if !strings.EqualFold(row.Text("local_database_name"), s.Database) || !names(row.Text("remote_machine_name"), s.Replica, urls[i]) {
+			if !strings.EqualFold(row.Text("local_database_name"), s.Database) ||
+				!names(row.Text("remote_machine_name"), s.Replica, urls[i]) {
 				continue
 			}
 			s.TransferredBytes = integer(row, "transferred_size_bytes", 1)
@@ -202,8 +215,8 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	return out
 }
 
-// names reports whether machine, the remote end of a seeding stream, is the replica. The value is either an endpoint URL, such as
-// TCP://host:5022, or a host name whose first label is the replica's name.
+// names reports whether machine, the remote end of a seeding stream, is the replica. The value is either an endpoint
+// URL, such as TCP://host:5022, or a host name whose first label is the replica's name.
 func names(machine, replica, url string) bool {
 	if strings.EqualFold(machine, url) {
 		return true

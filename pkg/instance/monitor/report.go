@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// ServeReport writes the status report of this server as JSON. In a group it first waits up to reportWait for a new reading.
+// ServeReport writes the status report of this server as JSON. In a group it first waits up to reportWait
+// for a new reading.
 func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	if m.Config.Group != "" {
 		m.askForCopies(r.Context())
@@ -25,14 +26,23 @@ func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(m.report()) // this fails only if the connection is closed
 }
 
-// report builds the status report from the view. It omits a reading older than CopiesAge, because stale values look like a constant lag.
+// report builds the status report from the view. It omits a reading older than CopiesAge, because stale
+// values look like a constant lag.
 func (m *Monitor) report() managerapi.Report {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	a := m.leaseState()
 	out := managerapi.Report{
-		Replica: m.Identity.Pod, Version: version.Get().Version, Level: ag.ManagerLevel, Server: string(v.Phase), Problem: v.LoginProblem, Epoch: a.Persisted.Epoch, Holder: a.GrantedEpoch > 0,
-		Unusable: []string{}, Copies: []managerapi.Copy{}, Seeding: []managerapi.Seeding{},
+		Replica:  m.Identity.Pod,
+		Version:  version.Get().Version,
+		Level:    ag.ManagerLevel,
+		Server:   string(v.Phase),
+		Problem:  v.LoginProblem,
+		Epoch:    a.Persisted.Epoch,
+		Holder:   a.GrantedEpoch > 0,
+		Unusable: []string{},
+		Copies:   []managerapi.Copy{},
+		Seeding:  []managerapi.Seeding{},
 	}
 	out.Product, out.Backlog = v.Product, Backlog(&v, now)
 	if v.Accepted && now-v.CheckedAt() <= local.ReadyAge {

@@ -30,11 +30,14 @@ func (e *stepError) Unwrap() error { return e.err }
 
 // avoidable reports whether the set is to blame, so that another way may lead to the same moment.
 func (e *stepError) avoidable() bool {
-	return unusable(e.err) || slices.ContainsFunc([]int32{msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase}, mssql.AsError(e.err).Has)
+	return unusable(e.err) ||
+		slices.ContainsFunc([]int32{
+			msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase,
+		}, mssql.AsError(e.err).Has)
 }
 
-// explain returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one only says that
-// the statement has ended.
+// explain returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one only
+// says that the statement has ended.
 func explain(err error) string {
 	if e, is := err.(*ag.Error); is && len(e.All) > 0 { //nolint:errorlint // a wrapper has its own text
 		return fmt.Sprintf("%s (Msg %d)", e.Message, e.All[0])
@@ -65,9 +68,21 @@ func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first
 	if err != nil {
 		return err
 	}
-	s := sequence{job: j, conn: c, steps: steps, layout: places, files: &fetcher{
-		backups: j.backups, disk: j.deps.Site.Disk, folder: j.folder(), steps: steps, meter: &j.meter, reserved: j.reservedInSpool, inSpool: j.inSpool,
-	}}
+	s := sequence{
+		job:    j,
+		conn:   c,
+		steps:  steps,
+		layout: places,
+		files: &fetcher{
+			backups:  j.backups,
+			disk:     j.deps.Site.Disk,
+			folder:   j.folder(),
+			steps:    steps,
+			meter:    &j.meter,
+			reserved: j.reservedInSpool,
+			inSpool:  j.inSpool,
+		},
+	}
 	if err := s.files.prepare(first); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
@@ -128,8 +143,14 @@ func (s *sequence) restore(ctx context.Context, i int, devices []string) (reache
 	}
 	answer := listener{percent: func(percent int) { s.meter.at(i, true, percent) }}
 	batch := tsql.Restore(tsql.RestoreStep{
-		Database: s.task.Name, FirstFile: firstFile(s.note), Devices: devices, Creates: creates, Log: step.Set.Kind == chain.Log, Moves: moves, StopAt: step.StopAt,
-		Position: step.Set.Position,
+		Database:  s.task.Name,
+		FirstFile: firstFile(s.note),
+		Devices:   devices,
+		Creates:   creates,
+		Log:       step.Set.Kind == chain.Log,
+		Moves:     moves,
+		StopAt:    step.StopAt,
+		Position:  step.Set.Position,
 	})
 	err = s.tracked(&step.Set, func() error { return answer.run(ctx, s.conn, batch) })
 	switch {
@@ -147,7 +168,8 @@ func (s *sequence) restore(ctx context.Context, i int, devices []string) (reache
 	return d != nil && d.redo.Less(step.Set.LastLSN), err
 }
 
-// claim checks the space again, now that the sizes of the files are known, and writes the note that makes the database ours.
+// claim checks the space again, now that the sizes of the files are known, and writes the note that makes
+// the database ours.
 func (s *sequence) claim(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")

@@ -41,13 +41,25 @@ func (a *assessment) has(reason backup.ObstacleReason) bool {
 }
 
 func (a *assessment) obstruct(reason backup.ObstacleReason, remedy, format string, args ...any) {
-	a.Obstacles = append(a.Obstacles, backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy})
+	a.Obstacles = append(a.Obstacles, backup.Obstacle{
+		Reason:  reason,
+		Message: fmt.Sprintf(format, args...),
+		Remedy:  remedy,
+	})
 }
 
-// assess makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of the live
-// database where that is possible and needed. An error means that the local server cannot be asked.
+// assess makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of the
+// live database where that is possible and needed. An error means that the local server cannot be asked.
 func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, backUpFirst bool) (*assessment, error) {
-	a := &assessment{RestorePlan: backup.RestorePlan{Replica: r.Identity.Pod, Now: r.now(), Archive: t.Source.Archive, Database: t.Source.Database, Binding: true}}
+	a := &assessment{
+		RestorePlan: backup.RestorePlan{
+			Replica:  r.Identity.Pod,
+			Now:      r.now(),
+			Archive:  t.Source.Archive,
+			Database: t.Source.Database,
+			Binding:  true,
+		},
+	}
 	a.Backup = t.Source.Backup
 	// A copy would show jobs and logins to a user who may only declare databases.
 	if isSystem(t.Source.Database) || r.Config.Containment().System(t.Source.Database) {
@@ -113,10 +125,12 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 	return Check(a.steps, target)
 }
 
-// spelling returns the name that a request means. The server's collation decides for a database that it has. For another one, the
-// archive must have exactly one name that differs only in letter case.
+// spelling returns the name that a request means. The server's collation decides for a database that it has. For
+// another one, the archive must have exactly one name that differs only in letter case.
 func (a *assessment) spelling(s backup.Source, live *database) string {
-	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool { return !strings.EqualFold(name, s.Database) })
+	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
+		return !strings.EqualFold(name, s.Database)
+	})
 	switch {
 	case s.Family != "":
 	case live != nil && ((a.running != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
@@ -128,7 +142,8 @@ func (a *assessment) spelling(s backup.Source, live *database) string {
 }
 
 func (a *assessment) ofSystem() *assessment {
-	a.obstruct(backup.ObstacleDatabase, "an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
+	a.obstruct(backup.ObstacleDatabase,
+		"an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
 		"%s is a system database, which the operator does not restore", a.Database)
 	return a
 }
@@ -147,9 +162,11 @@ func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t
 		a.obstruct(backup.ObstacleName, other, "%s is a system database", t.Name)
 	case d != nil && d.state == ag.DatabaseRestoring:
 		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod, "DROP DATABASE "+tsql.Ident(d.name))
-		a.obstruct(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop, "%s already has a database %s, which is RESTORING", r.Identity.Pod, d.name)
+		a.obstruct(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop,
+			"%s already has a database %s, which is RESTORING", r.Identity.Pod, d.name)
 	case d != nil:
-		a.obstruct(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one", r.Identity.Pod, d.name)
+		a.obstruct(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one",
+			r.Identity.Pod, d.name)
 	case t.Outcome != ag.RestoreCopy:
 		for _, x := range r.deps.Others(ctx, t.Name) {
 			if x.Opens && !x.Empty {
@@ -174,7 +191,9 @@ func (a *assessment) storeFailed(err error) {
 func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	at := s.At
 	if at.After(a.Now) && s.Backup == "" {
-		a.obstruct(backup.ObstacleTime, "check the time and its zone", "%s is in the future: it is %s on %s", humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
+		a.obstruct(backup.ObstacleTime, "check the time and its zone",
+			"%s is in the future: it is %s on %s",
+			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
 		return
 	}
 	plan, err := a.backups.Plan(ctx, at, nil)
@@ -199,7 +218,8 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	case at.IsZero() && a.running != nil:
 		a.takePresent(plan)
 	case s.Backup != "" && plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
-		a.obstruct(backup.ObstacleDatabase, "choose another backup, or leave out notBefore", "backup %s is from %s, before %s", s.Backup, humanize.Exact(plan.Until), humanize.Exact(s.NotBefore))
+		a.obstruct(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
+			"backup %s is from %s, before %s", s.Backup, humanize.Exact(plan.Until), humanize.Exact(s.NotBefore))
 	case plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
 		a.fallShort(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
 	default:
@@ -210,10 +230,18 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 
 func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 	if e.Reason != chain.NoBackups || len(e.Problems) > 0 {
-		o := backup.Obstacle{Reason: backup.ObstacleTime, Message: e.Unreachable.Error(), Before: e.Before, After: e.After}
+		o := backup.Obstacle{
+			Reason:  backup.ObstacleTime,
+			Message: e.Unreachable.Error(),
+			Before:  e.Before,
+			After:   e.After,
+		}
 		o.RenamedTo = a.backups.renamedTo(ctx, e.At)
 		if o.RenamedTo != "" {
-			o.Message += fmt.Sprintf("; %s was renamed to %s, and the time since its last backup before that is under the new name", a.Database, o.RenamedTo)
+			o.Message += fmt.Sprintf(
+				"; %s was renamed to %s, and the time since its last backup before that is under the new name",
+				a.Database, o.RenamedTo,
+			)
 		}
 		a.Obstacles = append(a.Obstacles, o)
 		for _, text := range named(e.Problems) {

@@ -23,8 +23,8 @@ const planTimeout = 10 * time.Minute
 
 // Backups are the backups of one database.
 type Backups interface {
-	// Plan chooses the sets that lead to a moment, or to the latest one for the zero time, without the sets in refused. It has
-	// found each of their files with its size. If there is no way, the error is an [*archive.PlanError].
+	// Plan chooses the sets that lead to a moment, or to the latest one for the zero time, without the sets in refused.
+	// It has found each of their files with its size. If there is no way, the error is an [*archive.PlanError].
 	Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error)
 	// Fetch writes a file of a set to a path of the spool, and checks its size and checksum.
 	Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error
@@ -48,7 +48,8 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 	var remote spool.Remote
 	if source.Store != nil {
 		var err error
-		if remote, err = site.Connect(*source.Store, *cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})); err != nil {
+		if remote, err = site.Connect(*source.Store,
+			*cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})); err != nil {
 			return nil, err
 		}
 		s.mover = func() (spool.Mover, error) { return remote.Mover, nil }
@@ -61,8 +62,9 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 		s.source.Archive = cmp.Or(source.Archive, all[0])
 		if !slices.Contains(all, s.source.Archive) {
 			return nil, &store.Error{
-				Reason: store.ReasonInvalid, Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
-				Remedy: "choose one of: " + strings.Join(all, ", "),
+				Reason:  store.ReasonInvalid,
+				Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
+				Remedy:  "choose one of: " + strings.Join(all, ", "),
 			}
 		}
 		remote, s.policy = own.Remote, &own.Policy
@@ -102,7 +104,12 @@ func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (
 		}
 		return s.archive.PlanNamed(ctx, n, s.source.Database)
 	}
-	return s.archive.Plan(ctx, archive.Request{Database: s.source.Database, Family: s.source.Family, At: at, Refused: refused})
+	return s.archive.Plan(ctx, archive.Request{
+		Database: s.source.Database,
+		Family:   s.source.Family,
+		At:       at,
+		Refused:  refused,
+	})
 }
 
 // Fetch implements [Backups].
@@ -120,10 +127,13 @@ func (s *stored) current() bool { return s.policy != nil && s.policy.Archive == 
 
 // excluded reports whether this server takes no backups of the database.
 func (s *stored) excluded() bool {
-	return slices.ContainsFunc(s.policy.Excluded, func(name string) bool { return strings.EqualFold(name, s.source.Database) })
+	return slices.ContainsFunc(s.policy.Excluded, func(name string) bool {
+		return strings.EqualFold(name, s.source.Database)
+	})
 }
 
-// renamedTo returns the next name of the database that last had its name before a moment, if its backups had ended by then.
+// renamedTo returns the next name of the database that last had its name before a moment, if its backups
+// had ended by then.
 func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
@@ -155,7 +165,9 @@ func (s *stored) names(ctx context.Context) ([]string, error) {
 
 // unusable reports whether a download has failed because of the object, so that another attempt is useless.
 func unusable(err error) bool {
-	return slices.Contains([]store.Reason{store.ReasonNotFound, store.ReasonDamaged, store.ReasonArchived}, store.ReasonOf(err))
+	return slices.Contains([]store.Reason{
+		store.ReasonNotFound, store.ReasonDamaged, store.ReasonArchived,
+	}, store.ReasonOf(err))
 }
 
 // storeAway reports whether an error is a failure of the whole store, which can pass.

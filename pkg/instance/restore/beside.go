@@ -23,14 +23,17 @@ const (
 	abandonAfter = 24 * time.Hour
 )
 
-// reviewRounds keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are no
-// longer asked for. It sends nothing to a server without such notes.
+// reviewRounds keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are
+// no longer asked for. It sends nothing to a server without such notes.
 func (r *Restorer) reviewRounds(ctx context.Context) {
 	for began := r.Clock.Now().Mono; local.Sleep(ctx, reviewEvery); {
 		var failures error
 		for _, n := range r.Objects.Get().Restores {
 			switch {
-			case n.Ended.IsZero() && n.Following.Position == nil && r.Clock.Now().Mono-began >= abandonAfter && !r.active(n.Identity):
+			case n.Ended.IsZero() &&
+				n.Following.Position == nil &&
+				r.Clock.Now().Mono-began >= abandonAfter &&
+				!r.active(n.Identity):
 				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
 			case !n.Ended.IsZero() && n.Beside():
 				_, err := r.review(ctx, n.Identity, nil)
@@ -41,8 +44,9 @@ func (r *Restorer) reviewRounds(ctx context.Context) {
 	}
 }
 
-// BeforeTask must be called before a database task. It fails while that database is being restored. It turns a copy to look at
-// into an ordinary database if the task wants it in the group, and otherwise reports whether the database is such a copy.
+// BeforeTask must be called before a database task. It fails while that database is being restored. It
+// turns a copy to look at into an ordinary database if the task wants it in the group, and otherwise
+// reports whether the database is such a copy.
 func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bool, err error) {
 	for _, n := range r.Objects.Get().Restores {
 		switch {
@@ -52,7 +56,10 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 				// The group has got the database in another way, and this one keeps its copy from coming.
 				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
 			}
-			return false, &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("database %s is being restored on %s", n.Name, r.Identity.Pod)}
+			return false, &ag.Error{
+				Kind:    ag.ErrUnreachable,
+				Message: fmt.Sprintf("database %s is being restored on %s", n.Name, r.Identity.Pod),
+			}
 		case n.Beside() && !beside:
 			if beside, err = r.review(ctx, n.Identity, &t); err != nil {
 				return beside, err
@@ -62,8 +69,8 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 	return beside, nil
 }
 
-// review compares the note of a copy to look at with the server. With a task, it also releases the copy if the task wants it in
-// the group, and reports whether the task's database is still such a copy.
+// review compares the note of a copy to look at with the server. With a task, it also releases the copy if the task
+// wants it in the group, and reports whether the task's database is still such a copy.
 func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTask) (beside bool, err error) {
 	r.reviewing.Lock()
 	defer r.reviewing.Unlock()
@@ -100,9 +107,13 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 	return beside, err
 }
 
-// fate returns the present name of a copy to look at, and whether a person has dropped it, added it to the group or removed
-// its mark.
-func (r *Restorer) fate(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (name string, released bool, err error) {
+// fate returns the present name of a copy to look at, and whether a person has dropped it, added it to
+// the group or removed its mark.
+func (r *Restorer) fate(
+	ctx context.Context,
+	c mssql.Conn,
+	n volume.RestoreNote,
+) (name string, released bool, err error) {
 	d, err := created(ctx, c, n)
 	switch {
 	case err != nil || d == nil:

@@ -26,13 +26,18 @@ func (j *job) noteBroker(steps []chain.Step) {
 	}
 }
 
-// settleBroker turns Service Broker on again, or says why it is off. A copy to look at and a restore test must not deliver the
-// messages of their source, and a replacement does this in its swap.
+// settleBroker turns Service Broker on again, or says why it is off. A copy to look at and a restore test must not
+// deliver the messages of their source, and a replacement does this in its swap.
 func (j *job) settleBroker(ctx context.Context, c mssql.Conn, name string) (remarks []string, err error) {
-	replaces := slices.ContainsFunc(j.Objects.Get().Replacements, func(n volume.ReplaceNote) bool { return n.Restore == j.task.Identity })
+	replaces := slices.ContainsFunc(j.Objects.Get().Replacements, func(n volume.ReplaceNote) bool {
+		return n.Restore == j.task.Identity
+	})
 	off := func(why, option string) []string {
-		return []string{"Service Broker was not turned on in database " + name + ": " + why + "; if queues or query notifications need it, set " +
-			option + " while the database is in no group"}
+		return []string{
+			"Service Broker was not turned on in database " + name + ": " + why +
+				"; if queues or query notifications need it, set " +
+				option + " while the database is in no group",
+		}
 	}
 	switch n := j.note; {
 	case n.Outcome != ag.RestoreOrdinary, j.Config.RestoreTest, replaces, n.Broker != nil && !*n.Broker:

@@ -32,8 +32,8 @@ type Target struct {
 	SavedCertificates archive.SavedCertificates
 	// Volumes have their space less what other restores are about to take.
 	Volumes spool.Volumes
-	// Foreign is true for the backups of another server. Pending is set if their files need no download: it is how many of their
-	// bytes have not reached the spool yet.
+	// Foreign is true for the backups of another server. Pending is set if their files need no download: it is how many
+	// of their bytes have not reached the spool yet.
 	Foreign bool
 	Pending *int64
 }
@@ -49,20 +49,29 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 		s := &steps[i].Set
 		if major(s.Version) > major(t.Version) && major(t.Version) > 0 {
 			add(backup.Obstacle{
-				Reason:  backup.ObstacleVersion,
-				Message: fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d", major(s.Version), t.Replica, major(t.Version)),
-				Remedy:  "restore on a server of that version or a later one",
+				Reason: backup.ObstacleVersion,
+				Message: fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d",
+					major(s.Version), t.Replica, major(t.Version)),
+				Remedy: "restore on a server of that version or a later one",
 			})
 		}
 		if lacks := t.editionLacks(s); lacks != "" {
-			add(backup.Obstacle{Reason: backup.ObstacleVersion, Message: fmt.Sprintf("%s runs %s, which %s", t.Replica, t.Edition, lacks), Remedy: "restore on a server of a higher edition"})
+			add(backup.Obstacle{
+				Reason:  backup.ObstacleVersion,
+				Message: fmt.Sprintf("%s runs %s, which %s", t.Replica, t.Edition, lacks),
+				Remedy:  "restore on a server of a higher edition",
+			})
 		}
 		for _, thumbprint := range []string{s.TDE, s.Encryptor} {
-			if thumbprint != "" && !slices.ContainsFunc(t.Certificates, func(c string) bool { return strings.EqualFold(c, thumbprint) }) {
+			if thumbprint != "" &&
+				!slices.ContainsFunc(t.Certificates, func(c string) bool { return strings.EqualFold(c, thumbprint) }) {
 				add(backup.Obstacle{
-					Reason:  backup.ObstacleCertificate,
-					Message: fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s", t.Replica, thumbprint),
-					Remedy:  t.certificateRemedy(thumbprint),
+					Reason: backup.ObstacleCertificate,
+					Message: fmt.Sprintf(
+						"the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s",
+						t.Replica, thumbprint,
+					),
+					Remedy: t.certificateRemedy(thumbprint),
 
 					Thumbprint: thumbprint,
 				})
@@ -101,13 +110,14 @@ func (t Target) editionLacks(s *chain.Set) string {
 	case s.TDE != "" && e.Small:
 		return "cannot open a database with TDE"
 	case e.DataFiles > 0 && data > e.DataFiles:
-		return "cannot open a database with more than " + humanize.Size(e.DataFiles) + " of data files, including their free space"
+		return "cannot open a database with more than " + humanize.Size(e.DataFiles) +
+			" of data files, including their free space"
 	}
 	return ""
 }
 
-// lacksSpace has an obstacle for each volume without room for its part of a database's files and of a backup. A margin stays free for the
-// databases that are running.
+// lacksSpace has an obstacle for each volume without room for its part of a database's files and of a backup. A margin
+// stays free for the databases that are running.
 func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {
 		space, bytes := t.Volumes[kind], all.On(t.Volumes, kind)
@@ -116,9 +126,15 @@ func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
 		if bytes == 0 || need <= space.Free {
 			continue
 		}
-		total, largest := space.Total+need-space.Free, spool.Need{v1alpha1.VolumeBackup: all[v1alpha1.VolumeBackup]}.On(t.Volumes, kind)
-		lacks = append(lacks, t.Site.NoSpace(kind, total, fmt.Sprintf("the restore needs %s on the %s volume of %s (%s for the database, %s for its largest backup, %s to spare), and %s are free",
-			humanize.Size(need), kind, t.Replica, humanize.Size(bytes-largest), humanize.Size(largest), humanize.Size(margin), humanize.Size(max(space.Free, 0)))))
+		total, largest := space.Total+need-space.Free, spool.Need{
+			v1alpha1.VolumeBackup: all[v1alpha1.VolumeBackup],
+		}.On(t.Volumes, kind)
+		lacks = append(lacks, t.Site.NoSpace(kind, total, fmt.Sprintf(
+			"the restore needs %s on the %s volume of %s (%s for the database, %s for its largest backup, "+
+				"%s to spare), and %s are free",
+			humanize.Size(need), kind, t.Replica, humanize.Size(bytes-largest), humanize.Size(largest),
+			humanize.Size(margin), humanize.Size(max(space.Free, 0)),
+		)))
 	}
 	return lacks
 }

@@ -12,7 +12,8 @@ import (
 
 // systemOfGroup reports whether the database is the master or msdb of the contained group that the archive belongs to.
 func (s *stored) systemOfGroup(ctx context.Context) (bool, error) {
-	if name := strings.ToLower(s.source.Database); !strings.HasSuffix(name, "_master") && !strings.HasSuffix(name, "_msdb") {
+	if name := strings.ToLower(s.source.Database); !strings.HasSuffix(name, "_master") &&
+		!strings.HasSuffix(name, "_msdb") {
 		return false, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)

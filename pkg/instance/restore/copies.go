@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// A restore with the outcome Copy can be continued or undone after it has finished, because its database is still RESTORING.
+// A restore with the outcome Copy can be continued or undone after it has finished, because its database
+// is still RESTORING.
 
 // Copy is the database of such a restore.
 type Copy struct {
@@ -34,8 +35,8 @@ func (r *Restorer) Copy(ctx context.Context, c mssql.Conn, identity string) (Cop
 	return Copy{Exists: true, Grouped: d.grouped, Reached: d.redo}, err
 }
 
-// Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is an
-// archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
+// Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is
+// an archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
 func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN, error) {
 	backups, err := r.openFor(ctx, source, ag.RestoreCopy)
 	if err != nil {
@@ -48,8 +49,8 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
-// alongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the copy starts
-// again, only if a hole or an unproven backup separates the copy from that plan's log backups.
+// alongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the copy
+// starts again, only if a hole or an unproven backup separates the copy from that plan's log backups.
 func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
 	plan = newest
 	avoided := slices.Clone(j.refused)
@@ -61,7 +62,8 @@ func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.
 		return newest, nil
 	}
 	last := newest.Steps[len(newest.Steps)-1].Set
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || (err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)) {
+	if _, noWay := errors.AsType[*archive.PlanError](err); noWay ||
+		(err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)) {
 		return newest, nil
 	}
 	return plan, err

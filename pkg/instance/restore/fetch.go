@@ -53,14 +53,16 @@ type fetcher struct {
 	stalled atomic.Int32
 }
 
-// prepare leaves in the folder only what earlier attempts have downloaded for the steps from first on. It keeps nothing beyond a step
-// that has no file yet, which may need the room.
+// prepare leaves in the folder only what earlier attempts have downloaded for the steps from first on. It keeps nothing
+// beyond a step that has no file yet, which may need the room.
 func (f *fetcher) prepare(first int) error {
 	files, err := f.disk.List(f.folder)
 	for step, before := first, -1; step < len(f.steps) && len(files) != before; step++ {
 		before = len(files)
 		for i := range f.steps[step].Set.Files {
-			files = slices.DeleteFunc(files, func(file spool.File) bool { return strings.HasPrefix(f.folder+"/"+file.Name, f.name(step, i)) })
+			files = slices.DeleteFunc(files, func(file spool.File) bool {
+				return strings.HasPrefix(f.folder+"/"+file.Name, f.name(step, i))
+			})
 		}
 	}
 	for _, file := range files {
@@ -142,7 +144,9 @@ func (f *fetcher) download(ctx context.Context, step int) error {
 			continue
 		}
 		err := f.insist(ctx, func() error {
-			return f.backups.Fetch(ctx, file, f.disk.Path(f.name(step, i)), func(done int64) { f.meter.fetching(step, before+done) })
+			return f.backups.Fetch(ctx, file, f.disk.Path(f.name(step, i)), func(done int64) {
+				f.meter.fetching(step, before+done)
+			})
 		})
 		if err != nil {
 			return err
@@ -165,7 +169,9 @@ func (f *fetcher) insist(ctx context.Context, download func() error) error {
 			f.meter.say("")
 		}
 	}()
-	for tries, pause := 1, firstPause; err != nil && !unusable(err) && (storeAway(err) || tries < mostTries); tries, pause = tries+1, min(2*pause, lastPause) {
+	for tries, pause := 1, firstPause; err != nil &&
+		!unusable(err) &&
+		(storeAway(err) || tries < mostTries); tries, pause = tries+1, min(2*pause, lastPause) {
 		f.meter.retrying(err, pause)
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// tagOf returns the text that the files of one restore have in their names. It includes the replica, because seeding gives the
-// copies on other replicas the same file names.
+// tagOf returns the text that the files of one restore have in their names. It includes the replica, because seeding
+// gives the copies on other replicas the same file names.
 func tagOf(replica, identity string) string {
 	sum := sha256.Sum256([]byte(replica + "\x00" + identity))
 	return hex.EncodeToString(sum[:6])
@@ -56,8 +56,10 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 		return nil, errors.New("the server did not tell its folders for data and logs")
 	}
 	l := &layout{
-		dataFolder: folders[0].Text(tsql.DataFolder), logFolder: folders[0].Text(tsql.LogFolder),
-		stem: fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag), placed: map[file]bool{},
+		dataFolder: folders[0].Text(tsql.DataFolder),
+		logFolder:  folders[0].Text(tsql.LogFolder),
+		stem:       fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag),
+		placed:     map[file]bool{},
 	}
 	if !begun {
 		return l, nil
@@ -69,9 +71,14 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 	return l, err
 }
 
-// moves returns places for the files that a backup adds, the database's first file first, and their size. A log backup adds
-// files too, and would otherwise create them where the live database has its own.
-func (l *layout) moves(ctx context.Context, c mssql.Conn, devices []string, set *chain.Set) (moves []tsql.Move, bytes spool.Need, err error) {
+// moves returns places for the files that a backup adds, the database's first file first, and their size. A log backup
+// adds files too, and would otherwise create them where the live database has its own.
+func (l *layout) moves(
+	ctx context.Context,
+	c mssql.Conn,
+	devices []string,
+	set *chain.Set,
+) (moves []tsql.Move, bytes spool.Need, err error) {
 	bytes = spool.Need{}
 	files, err := rows(ctx, c, tsql.BackupFiles(devices, set.Position))
 	for _, row := range files {
@@ -96,8 +103,8 @@ func (l *layout) moves(ctx context.Context, c mssql.Conn, devices []string, set 
 	return moves, bytes, err
 }
 
-// removedBefore reports whether a row is that of a file that the database no longer had at an LSN. A later file can have its number or
-// its name. One that was removed after that LSN is still created on the way.
+// removedBefore reports whether a row is that of a file that the database no longer had at an LSN. A later file can
+// have its number or its name. One that was removed after that LSN is still created on the way.
 func removedBefore(row mssql.Row, at chain.LSN) bool {
 	removed, err := chain.ParseLSN(row.Text(tsql.FileDropped))
 	return err == nil && !removed.IsZero() && removed.Less(at)

@@ -35,8 +35,11 @@ func TestMoves_LeaveOutFilesThatWereRemovedBeforeTheBackup(t *testing.T) {
 	l := layout{dataFolder: "/d", logFolder: "/l", stem: "x_", placed: map[file]bool{}}
 	moves, bytes, err := l.moves(t.Context(), c, nil, &chain.Set{FirstLSN: chain.NewLSN(36, 0, 1)})
 	want := []tsql.Move{
-		{Logical: "data", Path: "/d/x_1.mdf"}, {Logical: "log", Path: "/l/x_2.ldf"}, {Logical: "new", Path: "/d/x_3.ndf"},
-		{Logical: "brief", Path: "/d/x_4.ndf"}, {Logical: "memory", Path: "/d/x_65537"},
+		{Logical: "data", Path: "/d/x_1.mdf"},
+		{Logical: "log", Path: "/l/x_2.ldf"},
+		{Logical: "new", Path: "/d/x_3.ndf"},
+		{Logical: "brief", Path: "/d/x_4.ndf"},
+		{Logical: "memory", Path: "/d/x_65537"},
 	}
 	if err != nil || bytes["data"] != 25 || bytes["log"] != 2 || !slices.Equal(moves, want) {
 		t.Errorf("got %v, %v bytes, %v", moves, bytes, err)

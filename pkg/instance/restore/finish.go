@@ -59,7 +59,8 @@ func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
 		if target, err = j.target(ctx, c, j.task.Identity); err != nil {
 			return nil, err
 		}
-		if err = (&listener{}).run(ctx, c, tsql.RecoverRestored(d.name, firstFile(j.note), !target.edition().Small)); err != nil {
+		if err = (&listener{}).run(ctx, c,
+			tsql.RecoverRestored(d.name, firstFile(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
 		d, err = created(ctx, c, j.note)
@@ -72,13 +73,14 @@ func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
 	case (d.state == ag.DatabaseRecovering || d.state == ag.DatabaseRecoveryPending) && j.canceled.Err() == nil:
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", d.name, d.state)}
 	case d.state != ag.DatabaseOnline:
-		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s", errKept, d.name, d.state, j.Identity.Pod)
+		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s",
+			errKept, d.name, d.state, j.Identity.Pod)
 	}
 	return d, nil
 }
 
-// settle takes from an open database the rights that it had elsewhere, and marks a copy to look at. The data is back by now, so
-// what the database refuses becomes a remark instead of a failure.
+// settle takes from an open database the rights that it had elsewhere, and marks a copy to look at. The data is back by
+// now, so what the database refuses becomes a remark instead of a failure.
 func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []string, marked bool, err error) {
 	facts, err := describe(ctx, c, d.name)
 	if err != nil {
@@ -93,19 +95,56 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		what   string
 		do     func() error
 	}{
-		{needed: j.note.Report.Import != nil, what: "set MULTI_USER or READ_WRITE", do: func() error { return exec(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) }},
-		{needed: d.trustworthy, what: "turn TRUSTWORTHY off", do: func() error { return exec(ctx, c, tsql.SetTrustworthy(d.name, false)) }},
-		{needed: d.chaining, what: "turn DB_CHAINING off", do: func() error { return exec(ctx, c, tsql.SetChaining(d.name, false)) }},
-		{needed: facts.autoClose, what: "turn AUTO_CLOSE off", do: func() error { return exec(ctx, c, tsql.SetAutoCloseOff(d.name)) }},
-		{needed: beside || j.Config.RestoreTest, what: "turn Service Broker off", do: func() error { return exec(ctx, c, tsql.DisableBroker(d.name)) }},
-		{needed: true, what: "make " + facts.sa + " the owner", do: func() error { return giveTo(ctx, c, d.name, facts.sa) }},
-		{needed: beside && !d.simple, what: "set SIMPLE recovery", do: func() error { return exec(ctx, c, tsql.SetRecoverySimple(d.name)) }},
-		{needed: beside, what: "set the extended property " + tsql.RestoredMark, do: func() error {
-			err := j.inside(ctx, d.name, tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
-			marked = err == nil
-			return err
-		}},
-		{needed: !beside, what: "remove the extended property " + tsql.RestoredMark, do: func() error { return j.unmark(ctx, c, d.name) }},
+		{
+			needed: j.note.Report.Import != nil,
+			what:   "set MULTI_USER or READ_WRITE",
+			do:     func() error { return exec(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) },
+		},
+		{
+			needed: d.trustworthy,
+			what:   "turn TRUSTWORTHY off",
+			do:     func() error { return exec(ctx, c, tsql.SetTrustworthy(d.name, false)) },
+		},
+		{
+			needed: d.chaining,
+			what:   "turn DB_CHAINING off",
+			do:     func() error { return exec(ctx, c, tsql.SetChaining(d.name, false)) },
+		},
+		{
+			needed: facts.autoClose,
+			what:   "turn AUTO_CLOSE off",
+			do:     func() error { return exec(ctx, c, tsql.SetAutoCloseOff(d.name)) },
+		},
+		{
+			needed: beside || j.Config.RestoreTest,
+			what:   "turn Service Broker off",
+			do:     func() error { return exec(ctx, c, tsql.DisableBroker(d.name)) },
+		},
+		{
+			needed: true,
+			what:   "make " + facts.sa + " the owner",
+			do:     func() error { return giveTo(ctx, c, d.name, facts.sa) },
+		},
+		{
+			needed: beside && !d.simple,
+			what:   "set SIMPLE recovery",
+			do:     func() error { return exec(ctx, c, tsql.SetRecoverySimple(d.name)) },
+		},
+		{
+			needed: beside,
+			what:   "set the extended property " + tsql.RestoredMark,
+			do: func() error {
+				err := j.inside(ctx, d.name,
+					tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
+				marked = err == nil
+				return err
+			},
+		},
+		{
+			needed: !beside,
+			what:   "remove the extended property " + tsql.RestoredMark,
+			do:     func() error { return j.unmark(ctx, c, d.name) },
+		},
 	} {
 		if !s.needed {
 			continue
@@ -118,8 +157,9 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		}
 	}
 	if d.captures && !beside {
-		remarks = append(remarks, "database "+d.name+" has change data capture, so its transaction log grows until a capture job runs; "+
-			"check that with sys.sp_cdc_help_jobs, and create the jobs with sys.sp_cdc_add_job")
+		remarks = append(remarks,
+			"database "+d.name+" has change data capture, so its transaction log grows until a capture job runs; "+
+				"check that with sys.sp_cdc_help_jobs, and create the jobs with sys.sp_cdc_add_job")
 	}
 	if err := j.deps.Restored(d.name, facts.family); err != nil {
 		return nil, false, &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
@@ -127,14 +167,16 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 	return remarks, marked, nil
 }
 
-// giveTo changes the owner of a database. That needs rights on the server, so it must not run a trigger of the database.
+// giveTo changes the owner of a database. That needs rights on the server, so it must not run a trigger
+// of the database.
 func giveTo(ctx context.Context, c mssql.Conn, name, login string) error {
 	triggers, err := rows(ctx, c, tsql.OwnerTrigger(name))
 	if err != nil {
 		return err
 	}
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
-		return fmt.Errorf("its DDL trigger %s would run as sysadmin; check the trigger, and run: %s", triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
+		return fmt.Errorf("its DDL trigger %s would run as sysadmin; check the trigger, and run: %s",
+			triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
 	}
 	return exec(ctx, c, tsql.OwnDatabase(name, login))
 }
@@ -205,7 +247,11 @@ func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 		return ag.TaskAnswer{State: ag.TaskDone}
 	}
 	n := j.note
-	n.Identity, n.Ended, n.Failure = j.task.Identity, j.now(), &ag.Error{Kind: mssql.AsError(cause).Kind, All: mssql.AsError(cause).All, Message: strings.Join(lines, "\n")}
+	n.Identity, n.Ended, n.Failure = j.task.Identity, j.now(), &ag.Error{
+		Kind:    mssql.AsError(cause).Kind,
+		All:     mssql.AsError(cause).All,
+		Message: strings.Join(lines, "\n"),
+	}
 	if err := j.save(n); err != nil {
 		j.Log.Warn("Failure of a restore could not be stored", "database", j.task.Name, "err", err.Error())
 	}

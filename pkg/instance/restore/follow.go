@@ -12,18 +12,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Followed are [Backups] that grow. Plan is asked only for the latest moment: at the start, and when Next cannot reach the newest set.
+// Followed are [Backups] that grow. Plan is asked only for the latest moment: at the start, and when Next
+// cannot reach the newest set.
 type Followed interface {
 	Backups
-	// Next continues a database, as [chain.Next] does. It is called every 30 s, so it must be cheap when nothing is new.
+	// Next continues a database, as [chain.Next] does. It is called every 30 s, so it must be cheap when
+	// nothing is new.
 	Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error)
 }
 
-// Follow asks for a database that stays RESTORING and takes each new backup. Each member but Identity and Name can change from one
-// call to the next. To cancel it, use [Restorer.Ask].
+// Follow asks for a database that stays RESTORING and takes each new backup. Each member but Identity and Name can
+// change from one call to the next. To cancel it, use [Restorer.Ask].
 //
 // Until the database has its full backup, it is refused or fails like any restore. From then on a failure is only a
-// [Standing.Problem], and is tried again. The database is dropped only to start again from a full backup that leads further.
+// [Standing.Problem], and is tried again. The database is dropped only to start again from a full backup
+// that leads further.
 type Follow struct {
 	// Identity and Name are those of an [ag.RestoreTask]. Source is the name of the database in the backups.
 	Identity, Name, Source string
@@ -32,8 +35,9 @@ type Follow struct {
 	EnableBroker bool
 	// Round makes the job look at once whenever it changes. [Standing.Round] shows when that look has ended.
 	Round string
-	// Ends is asked after each look that leaves the database usable, also after one that has failed. If it returns true, the
-	// database is recovered. It is called from another goroutine, and only with a look that began after it was given.
+	// Ends is asked after each look that leaves the database usable, also after one that has failed. If
+	// it returns true, the database is recovered. It is called from another goroutine, and only with a
+	// look that began after it was given.
 	Ends func(Standing) bool
 }
 
@@ -42,7 +46,8 @@ type Standing struct {
 	// Usable is true if the database can be recovered as it is. Last is then the newest set that it contains.
 	Usable bool
 	Last   chain.Set
-	// Looked is when the last look began, and Round is that of the [Follow] then. Both are zero until a look has ended in this run.
+	// Looked is when the last look began, and Round is that of the [Follow] then. Both are zero until a
+	// look has ended in this run.
 	Looked time.Time
 	Round  string
 	// Newer and Reason are those of a [chain.Continuation]: there are newer backups to which no way leads.
@@ -66,8 +71,9 @@ type follower struct {
 	standing Standing
 }
 
-// Follow starts or continues a restore that follows its backups. It does not wait. The answer is as that of [Restorer.Ask], and is
-// Running until the database is recovered. After a restart of the instance manager, the restore continues with the next call.
+// Follow starts or continues a restore that follows its backups. It does not wait. The answer is as that of
+// [Restorer.Ask], and is Running until the database is recovered. After a restart of the instance manager, the restore
+// continues with the next call.
 func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
 	r.mu.Lock()
 	x := r.followers[f.Identity]

@@ -20,23 +20,26 @@ type Foreign interface {
 	InSpool(file chain.File) string
 	// FileName returns the name by which the user knows a file.
 	FileName(file chain.File) string
-	// Vet runs the statement that restores a set from its devices. It reports a set that is to blame as damaged, as a download does.
+	// Vet runs the statement that restores a set from its devices. It reports a set that is to blame as
+	// damaged, as a download does.
 	Vet(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error
 	// Tidy is called after each look, and deletes what that has put into the spool.
 	Tidy()
-	// Hopeless is asked after each look that does not end the restore. An error makes it fail, and removes its database.
+	// Hopeless is asked after each look that does not end the restore. An error makes it fail, and
+	// removes its database.
 	Hopeless(Standing) error
 	// Record adds to the report that is kept when the database has all its backups.
 	Record(*backup.RestoreReport)
 }
 
-// HeadersFolder is the folder of the spool for what [Foreign] backups download themselves. It outlasts a restart as that of the job does.
+// HeadersFolder is the folder of the spool for what [Foreign] backups download themselves. It outlasts a restart as
+// that of the job does.
 func (r *Restorer) HeadersFolder(identity string) string {
 	return folderPrefix + "headers-" + tagOf(r.Identity.Pod, identity)
 }
 
-// Refusal is an error by which the method Plan of [Followed] backups keeps a restore from starting. If it also returns steps, their
-// obstacles are reported with it.
+// Refusal is an error by which the method Plan of [Followed] backups keeps a restore from starting. If it also returns
+// steps, their obstacles are reported with it.
 type Refusal = refusal
 
 // foreign returns nil unless the job reads such backups.
@@ -81,9 +84,14 @@ func (r *Restorer) Begun(identity string) bool {
 	return noted || r.active(identity)
 }
 
-// PlanOf describes a plan of [Foreign] backups, with what keeps this server from restoring it under a name. The plan and the name
-// can be empty. The files are in the spool already, except for pending bytes.
-func (r *Restorer) PlanOf(ctx context.Context, name string, plan chain.Restore, pending int64) (backup.RestorePlan, error) {
+// PlanOf describes a plan of [Foreign] backups, with what keeps this server from restoring it under a name. The plan
+// and the name can be empty. The files are in the spool already, except for pending bytes.
+func (r *Restorer) PlanOf(
+	ctx context.Context,
+	name string,
+	plan chain.Restore,
+	pending int64,
+) (backup.RestorePlan, error) {
 	a := &assessment{RestorePlan: backup.RestorePlan{Replica: r.Identity.Pod, Now: r.now()}}
 	c, err := r.DialSysadmin(ctx)
 	if err != nil {

@@ -77,7 +77,11 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 		err = j.load(ctx)
 	}
 	if obstacles, refused := errors.AsType[refusal](err); refused {
-		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: err.Error()}, Restore: &backup.RestoreReport{Obstacles: obstacles}}
+		return ag.TaskAnswer{
+			State:   ag.TaskRefused,
+			Error:   &ag.Error{Kind: ag.ErrConflict, Message: err.Error()},
+			Restore: &backup.RestoreReport{Obstacles: obstacles},
+		}
 	}
 	if err == nil {
 		j.meter.progressed()
@@ -113,7 +117,11 @@ func (j *job) load(ctx context.Context) error {
 	for {
 		err := j.persist(ctx, j.attempt)
 		failure, ofStep := errors.AsType[*stepError](err)
-		if !ofStep || !failure.avoidable() || len(j.refused) > mostRefused || j.task.Source.Backup != "" || ctx.Err() != nil {
+		if !ofStep ||
+			!failure.avoidable() ||
+			len(j.refused) > mostRefused ||
+			j.task.Source.Backup != "" ||
+			ctx.Err() != nil {
 			return err
 		}
 		j.remarks = append(j.remarks, failure.Error())
@@ -202,7 +210,12 @@ func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
 		return nil, refusal(a.Obstacles)
 	}
 	j.backups = a.backups
-	j.note = volume.RestoreNote{Identity: j.task.Identity, Name: j.task.Name, Outcome: j.task.Outcome, Source: a.Database}
+	j.note = volume.RestoreNote{
+		Identity: j.task.Identity,
+		Name:     j.task.Name,
+		Outcome:  j.task.Outcome,
+		Source:   a.Database,
+	}
 	j.note.Report.Archive = a.Archive
 	j.adopt(a.steps, a.Until, a.Notes)
 	j.started.Store(true)
@@ -247,7 +260,15 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 		}
 	}
 	if err == nil && plan.Until.Before(until) {
-		err = &archive.PlanError{Problems: plan.Problems, Unreachable: &chain.Unreachable{Database: j.note.Source, At: until, Reason: chain.MissingLog, Before: plan.Until}}
+		err = &archive.PlanError{
+			Problems: plan.Problems,
+			Unreachable: &chain.Unreachable{
+				Database: j.note.Source,
+				At:       until,
+				Reason:   chain.MissingLog,
+				Before:   plan.Until,
+			},
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -299,7 +320,8 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 	}
 	// A statement that makes the server crash must not be repeated forever.
 	if n.Tries++; n.Tries > mostTries {
-		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s", mostTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
+		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s",
+			mostTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
 	}
 	n.Steps, n.Digest = len(steps), digest(steps)
 	if len(n.Files) == 0 {

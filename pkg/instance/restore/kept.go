@@ -33,7 +33,9 @@ func (r *Restorer) clearSpool() (kept []string) {
 		if !f.Folder || !strings.HasPrefix(f.Name, folderPrefix) {
 			continue
 		}
-		if files, _ := disk.List(f.Name); slices.ContainsFunc(files, func(f spool.File) bool { return strings.HasSuffix(f.Name, transfer.JournalSuffix) }) {
+		if files, _ := disk.List(f.Name); slices.ContainsFunc(files, func(f spool.File) bool {
+			return strings.HasSuffix(f.Name, transfer.JournalSuffix)
+		}) {
 			kept = append(kept, f.Name)
 		} else {
 			err = errors.Join(err, removeFolder(disk, f.Name))
@@ -46,7 +48,9 @@ func (r *Restorer) clearSpool() (kept []string) {
 // removeUnclaimed deletes a folder unless its restore runs. No job may start meanwhile.
 func (r *Restorer) removeUnclaimed(folder string) (removed bool) {
 	r.mu.Lock()
-	claimed := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool { return e.ended.IsZero() && strings.HasSuffix(folder, e.job.tag) })
+	claimed := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool {
+		return e.ended.IsZero() && strings.HasSuffix(folder, e.job.tag)
+	})
 	r.mu.Unlock()
 	return !claimed && removeFolder(r.deps.Site.Disk, folder) == nil
 }

@@ -50,7 +50,8 @@ func (j *job) follow(ctx context.Context) error {
 		j.backups = order.Backups
 		began := j.now()
 		err := l.pass(ctx)
-		if f := j.foreign(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) { // the next run resumes the downloads
+		// the next run resumes the downloads
+		if f := j.foreign(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
 			f.Tidy()
 		}
 		if ctx.Err() != nil {
@@ -92,7 +93,8 @@ func (j *job) follow(ctx context.Context) error {
 func (l *look) fatal(err error) bool {
 	begun := l.note.Following.Position != nil || l.note.Following.Restarts > 0
 	_, refused := errors.AsType[refusal](err)
-	return errors.Is(err, errTaken) || (err != nil && !begun && ((refused && !l.started.Load()) || (!refused && !serverAway(err) && !storeAway(err))))
+	return errors.Is(err, errTaken) ||
+		(err != nil && !begun && ((refused && !l.started.Load()) || (!refused && !serverAway(err) && !storeAway(err))))
 }
 
 func (l *look) standing(err error) Standing {
@@ -127,7 +129,8 @@ func (l *look) pauseBeforeRetry(err error) time.Duration {
 	if serverAway(err) {
 		return 2 * firstPause
 	}
-	if _, ofStep := errors.AsType[*stepError](err); ofStep && (l.note.Following.Position == nil || l.note.Following.Applying != nil) {
+	if _, ofStep := errors.AsType[*stepError](err); ofStep &&
+		(l.note.Following.Position == nil || l.note.Following.Applying != nil) {
 		return seldom
 	}
 	return LookEvery
@@ -210,7 +213,12 @@ func (l *look) begin(ctx context.Context) error {
 // create restores a plan in the place of whatever the job has restored so far.
 func (l *look) create(ctx context.Context, plan archive.Plan) error {
 	if !l.started.Load() {
-		l.note = volume.RestoreNote{Identity: l.task.Identity, Name: l.task.Name, Outcome: l.task.Outcome, Source: l.task.Source.Database}
+		l.note = volume.RestoreNote{
+			Identity: l.task.Identity,
+			Name:     l.task.Name,
+			Outcome:  l.task.Outcome,
+			Source:   l.task.Source.Database,
+		}
 	}
 	if err := l.discard(ctx, l.conn); err != nil {
 		return err
@@ -273,7 +281,10 @@ func whyRestart(reason chain.Reason, at time.Time) string {
 func (l *look) giveUp(why string) error {
 	next := l.note
 	next.Following = volume.Following{Restarts: next.Following.Restarts + 1}
-	next.Report.Notes = []string{fmt.Sprintf("%s started again from a full backup at %s, because %s", next.Name, humanize.Exact(l.now().Truncate(time.Second)), why)}
+	next.Report.Notes = []string{
+		fmt.Sprintf("%s started again from a full backup at %s, because %s",
+			next.Name, humanize.Exact(l.now().Truncate(time.Second)), why),
+	}
 	if err := l.save(next); err != nil {
 		return err
 	}
@@ -293,7 +304,9 @@ func (l *look) check(ctx context.Context, steps []chain.Step, space bool) error 
 	if len(steps) > 0 && l.inSpool(steps[0].Set.Files[0]) != "" {
 		target.Pending = new(int64)
 	}
-	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool { return !space && o.Reason == backup.ObstacleSpace })
+	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
+		return !space && o.Reason == backup.ObstacleSpace
+	})
 	if len(all) > 0 {
 		return refusal(all)
 	}

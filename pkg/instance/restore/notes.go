@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// rememberFor is how long the note of a restore that has ended is kept. Later, the database's name still prevents a repetition.
+// rememberFor is how long the note of a restore that has ended is kept. Later, the database's name still
+// prevents a repetition.
 const rememberFor = 30 * 24 * time.Hour
 
 func (r *Restorer) noteOf(identity string) (volume.RestoreNote, bool) {

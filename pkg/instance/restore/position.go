@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// tracked runs the statement for a set. For a job that follows, the set is on the disk first: after a crash the database can
-// contain any part of it, and a later failover of the source can leave that part behind.
+// tracked runs the statement for a set. For a job that follows, the set is on the disk first: after a crash the
+// database can contain any part of it, and a later failover of the source can leave that part behind.
 func (j *job) tracked(set *chain.Set, statement func() error) error {
 	if j.follower == nil {
 		return statement()

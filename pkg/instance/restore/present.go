@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// While a database runs, its latest moment is the present. A restore backs it up first, and is refused if the archive does not
-// reach the present then.
+// While a database runs, its latest moment is the present. A restore backs it up first, and is refused if the archive
+// does not reach the present then.
 
 const (
 	logBackupTimeout  = 30 * time.Minute
@@ -53,7 +53,9 @@ func (r *Restorer) runs(ctx context.Context, d *database) (bool, error) {
 // logExtends reports whether a log backup of the running database is expected to continue a plan for the latest moment.
 func (a *assessment) logExtends(latest archive.Plan) bool {
 	d := a.running
-	return d.hasLog() && latest.Newer.IsZero() && (d.family == "" || strings.EqualFold(d.family, latest.Steps[0].Set.Family))
+	return d.hasLog() &&
+		latest.Newer.IsZero() &&
+		(d.family == "" || strings.EqualFold(d.family, latest.Steps[0].Set.Family))
 }
 
 // planBeforeNextLog returns the plan that the next log backup would continue to a moment that has no plan yet. It
@@ -94,7 +96,8 @@ func (a *assessment) takePresent(latest archive.Plan) {
 	case a.backups.excluded():
 		a.fallShort(latest.Until, "its present state: it is excluded from backups")
 	case !extends && a.running.state != ag.DatabaseOnline:
-		a.fallShort(latest.Until, "its present state: it is "+string(a.running.state)+", and its log does not continue its backups")
+		a.fallShort(latest.Until,
+			"its present state: it is "+string(a.running.state)+", and its log does not continue its backups")
 	default:
 		a.take(latest)
 		a.LogFirst = true
@@ -109,12 +112,16 @@ func (a *assessment) takePresent(latest archive.Plan) {
 // fallShort refuses a restore whose backups end before its goal.
 func (a *assessment) fallShort(until time.Time, goal string) {
 	a.Obstacles = append(a.Obstacles, backup.Obstacle{
-		Reason: backup.ObstacleTime, Message: "cannot restore " + a.Database + " to " + goal, Before: until,
-		Remedy: "to accept the older state that the backups have, use --at " + humanize.Exact(until) + ", or that time in restoreFrom.pointInTime",
+		Reason:  backup.ObstacleTime,
+		Message: "cannot restore " + a.Database + " to " + goal,
+		Before:  until,
+		Remedy: "to accept the older state that the backups have, use --at " + humanize.Exact(until) +
+			", or that time in restoreFrom.pointInTime",
 	})
 }
 
-// catchUp takes the backups that an assessment counts on, and assesses again. Only the present can be reached with a full backup.
+// catchUp takes the backups that an assessment counts on, and assesses again. Only the present can be
+// reached with a full backup.
 func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (a *assessment, err error) {
 	t := j.task
 	d := promised.running
@@ -138,11 +145,16 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 			return a, err
 		}
 	}
-	if !d.hasLog() || (t.Source.At.IsZero() && d.state == ag.DatabaseOnline && !storeAway(failure) && !errors.Is(failure, context.DeadlineExceeded)) {
+	if !d.hasLog() ||
+		(t.Source.At.IsZero() &&
+			d.state == ag.DatabaseOnline &&
+			!storeAway(failure) &&
+			!errors.Is(failure, context.DeadlineExceeded)) {
 		try("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, d.name) })
 	}
 	if err == nil && len(a.steps) == 0 && failure != nil {
-		a.obstruct(backup.ObstacleTime, "", "the newest commits of %s are not in the store, because its backup has failed: %v", d.name, failure)
+		a.obstruct(backup.ObstacleTime, "",
+			"the newest commits of %s are not in the store, because its backup has failed: %v", d.name, failure)
 	}
 	return a, err
 }
@@ -155,11 +167,16 @@ type fullAttempt struct {
 	pause time.Duration
 }
 
-// backUpFull keeps a restore that is refused again and again from loading the server with one full backup after the other.
+// backUpFull keeps a restore that is refused again and again from loading the server with one full backup
+// after the other.
 func (j *job) backUpFull(ctx context.Context, name string) error {
 	if j.deps.BackUp != nil && j.now().Sub(j.lastFull.ended) >= j.lastFull.pause {
 		_, err := j.deps.BackUp(ctx, name, chain.Full, false)
-		j.lastFull = fullAttempt{ended: j.now(), err: err, pause: min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause)}
+		j.lastFull = fullAttempt{
+			ended: j.now(),
+			err:   err,
+			pause: min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause),
+		}
 	}
 	return j.lastFull.err
 }

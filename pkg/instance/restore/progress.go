@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Assumed speeds, in bytes a second, and the assumed seconds for a statement. They are those of a link of 1 Gbit/s and a
-// network disk. While a restore runs, its own pace corrects them.
+// Assumed speeds, in bytes a second, and the assumed seconds for a statement. They are those of a link of 1 Gbit/s and
+// a network disk. While a restore runs, its own pace corrects them.
 const (
 	downloadRate = 100e6
 	dataRate     = 150e6
@@ -126,7 +126,8 @@ func (m *meter) answer() ag.TaskAnswer {
 		}
 	}
 	left := total - done
-	if measured, elapsed := done-estimate(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 && elapsed >= measuredAfter {
+	if measured, elapsed := done-estimate(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
+		elapsed >= measuredAfter {
 		left *= elapsed.Seconds() / measured
 	}
 	if m.activity == "" {

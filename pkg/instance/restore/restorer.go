@@ -28,7 +28,8 @@ const (
 // Deps holds what a Restorer needs from the rest of the instance manager.
 type Deps struct {
 	Site *spool.Site
-	// BackUpLog returns when a new log backup of a database is in the store. damaged is true if the database does not open.
+	// BackUpLog returns when a new log backup of a database is in the store. damaged is true if the
+	// database does not open.
 	BackUpLog func(ctx context.Context, database string, damaged bool) (chain.Set, error)
 	// BackUp does the same for another kind of backup. If it is nil, a restore that needs one is refused.
 	BackUp func(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error)
@@ -69,7 +70,14 @@ type entry struct {
 
 // New returns a Restorer. Restores make progress only while Rounds runs.
 func New(server *local.Server, deps Deps) *Restorer {
-	return &Restorer{Server: server, deps: deps, slots: make(chan struct{}, atOnce), wake: local.NewWake(), entries: map[string]*entry{}, followers: map[string]*follower{}}
+	return &Restorer{
+		Server:    server,
+		deps:      deps,
+		slots:     make(chan struct{}, atOnce),
+		wake:      local.NewWake(),
+		entries:   map[string]*entry{},
+		followers: map[string]*follower{},
+	}
 }
 
 func (r *Restorer) now() time.Time { return r.Clock.Now().Wall.UTC() }
@@ -79,7 +87,9 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.now()
-	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool { return !e.ended.IsZero() && now.Sub(e.ended) > answerFor })
+	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool {
+		return !e.ended.IsZero() && now.Sub(e.ended) > answerFor
+	})
 	if t.Cancel {
 		delete(r.followers, t.Identity)
 	}
@@ -114,7 +124,12 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 }
 
 func (r *Restorer) enqueue(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
-	j := &job{Restorer: r, task: t, tag: tagOf(r.Identity.Pod, t.Identity), meter: meter{now: r.now, activity: "checking the backups"}}
+	j := &job{
+		Restorer: r,
+		task:     t,
+		tag:      tagOf(r.Identity.Pod, t.Identity),
+		meter:    meter{now: r.now, activity: "checking the backups"},
+	}
 	j.follower = r.followers[t.Identity]
 	j.meter.isForeign = j.foreign() != nil
 	j.canceled, j.cancel = context.WithCancel(context.Background())
@@ -178,7 +193,9 @@ func (r *Restorer) Rounds(ctx context.Context) {
 func (r *Restorer) work(ctx context.Context, e *entry) {
 	answer := e.job.run(ctx)
 	if answer.State != ag.TaskRefused {
-		r.Log.Info("Restore has stopped", "database", e.job.task.Name, "state", string(answer.State), "err", answer.Error)
+		r.Log.Info(
+			"Restore has stopped", "database", e.job.task.Name, "state", string(answer.State), "err", answer.Error,
+		)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -26,7 +26,8 @@ const (
 	leastRest = 500 * time.Millisecond
 )
 
-// planner limits the plans for callers that are not authenticated: one at a time, and after each a pause as long as it took.
+// planner limits the plans for callers that are not authenticated: one at a time, and after each a pause
+// as long as it took.
 type planner struct {
 	mu sync.Mutex
 	// next is the monotonic time before which no plan begins.
@@ -49,7 +50,8 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, "another plan was just requested", http.StatusTooManyRequests)
 		return
 	}
-	_ = http.NewResponseController(w).SetWriteDeadline(r.now().Add(serveTimeout + time.Minute)) // without it, only a slow plan fails
+	// without it, only a slow plan fails
+	_ = http.NewResponseController(w).SetWriteDeadline(r.now().Add(serveTimeout + time.Minute))
 	ctx, cancel := context.WithTimeout(req.Context(), serveTimeout)
 	defer cancel()
 	plan, err := r.Plan(ctx, q)
@@ -67,7 +69,8 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 func CountOnGrowth(p *backup.RestorePlan) {
 	if spool.Grows(p.Obstacles) {
 		for _, o := range p.Obstacles {
-			p.Notes = append(slices.Clip(p.Notes), "the operator first expands the volumes, which cannot be undone: "+o.Message)
+			p.Notes = append(slices.Clip(p.Notes),
+				"the operator first expands the volumes, which cannot be undone: "+o.Message)
 		}
 		p.Obstacles = nil
 	}
@@ -80,7 +83,10 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 		return backup.RestorePlan{}, err
 	}
 	defer func() { _ = c.Close() }()
-	a, err := r.assess(ctx, c, ag.RestoreTask{Name: q.Name, Source: backup.Source{Archive: q.Archive, Database: q.Database, At: q.At, Backup: q.Backup}}, true)
+	a, err := r.assess(ctx, c, ag.RestoreTask{
+		Name:   q.Name,
+		Source: backup.Source{Archive: q.Archive, Database: q.Database, At: q.At, Backup: q.Backup},
+	}, true)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
@@ -90,7 +96,10 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 		return backup.RestorePlan{}, err
 	}
 	if len(live) > 0 && !live[0].Null(tsql.IdentityGUID) {
-		a.Replaces = &backup.LiveDatabase{GUID: strings.ToUpper(live[0].Text(tsql.IdentityShared)), InGroup: live[0].Bool(tsql.DatabaseGrouped)}
+		a.Replaces = &backup.LiveDatabase{
+			GUID:    strings.ToUpper(live[0].Text(tsql.IdentityShared)),
+			InGroup: live[0].Bool(tsql.DatabaseGrouped),
+		}
 	}
 	if a.backups == nil {
 		return a.RestorePlan, nil

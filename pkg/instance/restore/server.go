@@ -69,10 +69,16 @@ func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, e
 	}
 	row := all[0]
 	d := &database{
-		name: row.Text(tsql.DatabaseName), family: row.Text(tsql.DatabaseFamily), sa: row.Text(tsql.DatabaseSA),
-		state: mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates), simple: row.Int(tsql.DatabaseModel) == modelSimple,
-		grouped: row.Bool(tsql.DatabaseGrouped), trustworthy: row.Bool(tsql.DatabaseTrustworthy), chaining: row.Bool(tsql.DatabaseChaining),
-		captures: row.Bool(tsql.Captures), autoClose: row.Bool(tsql.DatabaseAutoClose),
+		name:        row.Text(tsql.DatabaseName),
+		family:      row.Text(tsql.DatabaseFamily),
+		sa:          row.Text(tsql.DatabaseSA),
+		state:       mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates),
+		simple:      row.Int(tsql.DatabaseModel) == modelSimple,
+		grouped:     row.Bool(tsql.DatabaseGrouped),
+		trustworthy: row.Bool(tsql.DatabaseTrustworthy),
+		chaining:    row.Bool(tsql.DatabaseChaining),
+		captures:    row.Bool(tsql.Captures),
+		autoClose:   row.Bool(tsql.DatabaseAutoClose),
 	}
 	if !row.Null(tsql.RedoStart) {
 		d.redo, err = chain.ParseLSN(row.Text(tsql.RedoStart))
@@ -135,7 +141,9 @@ func exec(ctx context.Context, c mssql.Conn, batch string) error {
 }
 
 // errNotOurs is the refusal of a guarded statement.
-var errNotOurs = errors.New("the database of that name is not the one that this restore has created, so it was not touched")
+var errNotOurs = errors.New(
+	"the database of that name is not the one that this restore has created, so it was not touched",
+)
 
 // listener reads the answer to a RESTORE statement.
 type listener struct {
@@ -178,7 +186,8 @@ func (*listener) Row([]any) error      { return nil }
 func (*listener) End() error           { return nil }
 func (*listener) Affected(int64) error { return nil }
 
-// serverAway reports whether an error comes from the connection or from a server that is stopping, and not from the restore.
+// serverAway reports whether an error comes from the connection or from a server that is stopping, and
+// not from the restore.
 func serverAway(err error) bool {
 	e, ofServer := errors.AsType[*ag.Error](err)
 	switch {

@@ -25,7 +25,11 @@ func TestListener_ARestoreWithoutItsRowInMsdbHasSucceeded(t *testing.T) {
 	for _, c := range []struct {
 		numbers []int32
 		fails   bool
-	}{{numbers: []int32{1105, 3009}, fails: false}, {numbers: []int32{3183, 3013}, fails: true}, {numbers: []int32{3009, msgSessionEnded}, fails: true}} {
+	}{
+		{numbers: []int32{1105, 3009}, fails: false},
+		{numbers: []int32{3183, 3013}, fails: true},
+		{numbers: []int32{3009, msgSessionEnded}, fails: true},
+	} {
 		if err := (&listener{}).run(t.Context(), failing{numbers: c.numbers}, "RESTORE"); (err != nil) != c.fails {
 			t.Errorf("%v: got %v", c.numbers, err)
 		}

@@ -22,7 +22,10 @@ var (
 // meterAt returns the meter of a full backup and a log, whose clock shows what now points to.
 func meterAt(now *time.Time) *meter {
 	m := &meter{now: func() time.Time { return *now }}
-	m.start(backup.RestoreReport{}, []chain.Step{{Set: chain.Set{Kind: chain.Full}}, {Set: chain.Set{Kind: chain.Log}}}, 0)
+	m.start(backup.RestoreReport{}, []chain.Step{
+		{Set: chain.Set{Kind: chain.Full}},
+		{Set: chain.Set{Kind: chain.Log}},
+	}, 0)
 
 	return m
 }
@@ -49,7 +52,9 @@ func TestStall_OfACertificateIsReportedAtOnce(t *testing.T) {
 	t.Parallel()
 
 	for name, err := range map[string]error{
-		"of SQL Server": &stepError{err: &ag.Error{Kind: ag.ErrMsg, Number: 3013, All: []int32{msgNoCertificate, 3013}}},
+		"of SQL Server": &stepError{
+			err: &ag.Error{Kind: ag.ErrMsg, Number: 3013, All: []int32{msgNoCertificate, 3013}},
+		},
 		"of the checks": refusal{{Reason: backup.ObstacleCertificate}},
 	} {
 		stall := Retries{}.After(err, time.Unix(1000, 0), time.Second, false).Stall
@@ -67,11 +72,19 @@ func TestStall_EndsOnlyWithProgressThatDisprovesIt(t *testing.T) {
 		then    func(*meter)
 		ends    bool
 	}{
-		"a finished step":                    {failure: errOther, then: (*meter).progressed, ends: true},
-		"a download after the store's fault": {failure: errDenied, then: func(m *meter) { m.fetching(0, 1) }, ends: true},
-		"a download after another fault":     {failure: errOther, then: func(m *meter) { m.fetching(0, 1) }},
-		"a part of the full backup":          {failure: errOther, then: func(m *meter) { m.at(0, true, 5) }, ends: true},
-		"a part of a log":                    {failure: errOther, then: func(m *meter) { m.at(1, true, 5) }},
+		"a finished step": {failure: errOther, then: (*meter).progressed, ends: true},
+		"a download after the store's fault": {
+			failure: errDenied,
+			then:    func(m *meter) { m.fetching(0, 1) },
+			ends:    true,
+		},
+		"a download after another fault": {failure: errOther, then: func(m *meter) { m.fetching(0, 1) }},
+		"a part of the full backup": {
+			failure: errOther,
+			then:    func(m *meter) { m.at(0, true, 5) },
+			ends:    true,
+		},
+		"a part of a log": {failure: errOther, then: func(m *meter) { m.at(1, true, 5) }},
 	} {
 		m := meterAt(new(time.Unix(1000, 0)))
 		m.retrying(c.failure, seldom)

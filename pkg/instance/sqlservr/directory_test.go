@@ -15,13 +15,26 @@ func TestInstallConf_NamesOnlyAKeytabThatThePodMounts(t *testing.T) {
 	t.Parallel()
 	o := config.Options{DataDir: t.TempDir(), DirectoryDir: t.TempDir()}
 	c := config.Config{MSSQLConf: map[string]string{"network.forcesecureldap": "true"}}
-	for _, d := range []*directory.Domain{nil, {Account: "sqluser"}, {Account: "sqluser", Controllers: []string{"dc"}}} {
-		want := map[string]string{"forcesecureldap": "true", "kerberoskeytabfile": "", "privilegedadaccount": "", "disablesssd": "", "enablekdcfromkrb5conf": ""}
+	for _, d := range []*directory.Domain{
+		nil,
+		{Account: "sqluser"},
+		{Account: "sqluser", Controllers: []string{"dc"}},
+	} {
+		want := map[string]string{
+			"forcesecureldap":       "true",
+			"kerberoskeytabfile":    "",
+			"privilegedadaccount":   "",
+			"disablesssd":           "",
+			"enablekdcfromkrb5conf": "",
+		}
 		if d != nil {
-			if err := os.WriteFile(filepath.Join(o.DirectoryDir, directory.FileDomain), d.Files(nil)[directory.FileDomain], 0o600); err != nil {
+			if err := os.WriteFile(
+				filepath.Join(o.DirectoryDir, directory.FileDomain), d.Files(nil)[directory.FileDomain], 0o600,
+			); err != nil {
 				t.Fatal(err)
 			}
-			want["kerberoskeytabfile"], want["privilegedadaccount"], want["disablesssd"] = o.DirectoryDir+"/mssql.keytab", "sqluser", "true"
+			want["kerberoskeytabfile"], want["privilegedadaccount"], want["disablesssd"] = o.DirectoryDir+
+				"/mssql.keytab", "sqluser", "true"
 			if len(d.Controllers) > 0 {
 				want["enablekdcfromkrb5conf"] = "true"
 			}

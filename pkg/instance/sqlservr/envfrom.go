@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// WithEnvFrom returns the container's environment with the variables of spec.envFrom under their own names, and the names of
-// those that it ignores: what the operator controls, and what the pod sets itself. The others replace those of the image.
+// WithEnvFrom returns the container's environment with the variables of spec.envFrom under their own
+// names, and the names of those that it ignores: what the operator controls, and what the pod sets
+// itself. The others replace those of the image.
 func WithEnvFrom(container []string) (environ, ignored []string) {
 	var own, given []string
 	for _, e := range container {
@@ -29,7 +30,9 @@ func WithEnvFrom(container []string) (environ, ignored []string) {
 			ignored = append(ignored, name)
 			continue
 		}
-		environ = append(slices.DeleteFunc(environ, func(e string) bool { return strings.HasPrefix(e, name+"=") }), variable)
+		environ = append(slices.DeleteFunc(environ, func(e string) bool {
+			return strings.HasPrefix(e, name+"=")
+		}), variable)
 	}
 	return environ, ignored
 }

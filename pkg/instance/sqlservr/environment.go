@@ -39,15 +39,24 @@ func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
 	return startAgain, nil
 }
 
-// masterVariables maps the environment variables for the files of master to the settings of mssql.conf that they override.
+// masterVariables maps the environment variables for the files of master to the settings of mssql.conf
+// that they override.
 func masterVariables() map[string]string {
-	return map[string]string{"MSSQL_MASTER_DATA_FILE": "filelocation.masterdatafile", "MSSQL_MASTER_LOG_FILE": "filelocation.masterlogfile"}
+	return map[string]string{
+		"MSSQL_MASTER_DATA_FILE": "filelocation.masterdatafile",
+		"MSSQL_MASTER_LOG_FILE":  "filelocation.masterlogfile",
+	}
 }
 
-// masterFromVariables converts those variables into settings, so that keepMaster sees where the server will look for the files
-// of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not write these settings, so if one is missing, an
-// existing file at the variable's path counts as the one in use. It returns updated copies of c and inForce.
-func masterFromVariables(environ []string, c config.Config, inForce map[string]string) (config.Config, map[string]string) {
+// masterFromVariables converts those variables into settings, so that keepMaster sees where the server
+// will look for the files of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not
+// write these settings, so if one is missing, an existing file at the variable's path counts as the one
+// in use. It returns updated copies of c and inForce.
+func masterFromVariables(
+	environ []string,
+	c config.Config,
+	inForce map[string]string,
+) (config.Config, map[string]string) {
 	wanted := maps.Clone(c.MSSQLConf)
 	is := maps.Clone(inForce)
 	for _, e := range environ {
@@ -86,8 +95,8 @@ func productID(edition string) string {
 	return edition
 }
 
-// Environment returns the environment for sqlservr: the inherited one, with the variables that the instance manager controls
-// replaced or removed. saPassword is empty except for a first start or a password reset.
+// Environment returns the environment for sqlservr: the inherited one, with the variables that the instance manager
+// controls replaced or removed. saPassword is empty except for a first start or a password reset.
 func Environment(inherited []string, c config.Config, saPassword string) []string {
 	owned := ownedVariables()
 	env := make([]string, 0, len(inherited)+3)
@@ -106,8 +115,13 @@ func Environment(inherited []string, c config.Config, saPassword string) []strin
 // ownedVariables returns the variables that the instance manager controls.
 func ownedVariables() map[string]bool {
 	owned := map[string]bool{
-		"ACCEPT_EULA": true, "MSSQL_PID": true, "MSSQL_SA_PASSWORD": true, "SA_PASSWORD": true,
-		"MSSQL_TCP_PORT": true, "MSSQL_ENABLE_HADR": true, "MSSQL_IP_ADDRESS": true,
+		"ACCEPT_EULA":       true,
+		"MSSQL_PID":         true,
+		"MSSQL_SA_PASSWORD": true,
+		"SA_PASSWORD":       true,
+		"MSSQL_TCP_PORT":    true,
+		"MSSQL_ENABLE_HADR": true,
+		"MSSQL_IP_ADDRESS":  true,
 	}
 	for name := range masterVariables() {
 		owned[name] = true // these are set in mssql.conf instead

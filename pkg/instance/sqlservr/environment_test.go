@@ -22,11 +22,21 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 		want    string
 		ignored int
 	}{
-		"a new volume":                               {files: nil, inForce: "", want: other, ignored: 0},
-		"a server without the variable so far":       {files: []string{usual}, inForce: "", want: usual, ignored: 1},
-		"one that was begun with it":                 {files: []string{other}, inForce: "", want: other, ignored: 0},
-		"one that release 0.1.0 has made anew there": {files: []string{usual, other}, inForce: "", want: other, ignored: 0},
-		"one that has stayed where it was":           {files: []string{usual, other}, inForce: usual, want: usual, ignored: 1},
+		"a new volume":                         {files: nil, inForce: "", want: other, ignored: 0},
+		"a server without the variable so far": {files: []string{usual}, inForce: "", want: usual, ignored: 1},
+		"one that was begun with it":           {files: []string{other}, inForce: "", want: other, ignored: 0},
+		"one that release 0.1.0 has made anew there": {
+			files:   []string{usual, other},
+			inForce: "",
+			want:    other,
+			ignored: 0,
+		},
+		"one that has stayed where it was": {
+			files:   []string{usual, other},
+			inForce: usual,
+			want:    usual,
+			ignored: 1,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -42,7 +52,11 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 			if tt.inForce != "" {
 				inForce = map[string]string{"filelocation.masterdatafile": filepath.Join(o.DataDir, tt.inForce)}
 			}
-			environ := []string{"TZ=UTC", "MSSQL_MASTER_DATA_FILE=" + filepath.Join(o.DataDir, other), "MSSQL_MASTER_LOG_FILE="}
+			environ := []string{
+				"TZ=UTC",
+				"MSSQL_MASTER_DATA_FILE=" + filepath.Join(o.DataDir, other),
+				"MSSQL_MASTER_LOG_FILE=",
+			}
 			c, is := masterFromVariables(environ, config.Config{Edition: "Developer"}, inForce)
 			c, ignored, err := keepMaster(o, c, is)
 			if err != nil {
@@ -52,7 +66,8 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 				t.Errorf("master is at %s, ignored %q", got, ignored)
 			}
 			env := Environment(environ, c, "")
-			if !slices.Contains(env, "TZ=UTC") || slices.ContainsFunc(env, func(e string) bool { return strings.HasPrefix(e, "MSSQL_MASTER_") }) {
+			if !slices.Contains(env, "TZ=UTC") ||
+				slices.ContainsFunc(env, func(e string) bool { return strings.HasPrefix(e, "MSSQL_MASTER_") }) {
 				t.Errorf("the server gets %q", env)
 			}
 		})

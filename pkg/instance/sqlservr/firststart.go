@@ -27,18 +27,23 @@ const (
 func copiedFiles() []string {
 	return []string{
 		"master.mdf", "mastlog.ldf", "model.mdf", "modellog.ldf", "msdbdata.mdf", "msdblog.ldf",
-		"model_replicatedmaster.mdf", "model_replicatedmaster.ldf", "model_msdbdata.mdf", "model_msdblog.ldf", "Entropy.bin",
+		"model_replicatedmaster.mdf", "model_replicatedmaster.ldf", "model_msdbdata.mdf", "model_msdblog.ldf",
+		"Entropy.bin",
 	}
 }
 
 // placesOfDatabases returns the settings that move database files out of the default folder.
 func placesOfDatabases() []string {
-	return []string{"filelocation.masterdatafile", "filelocation.masterlogfile", "filelocation.defaultdatadir", "filelocation.defaultlogdir"}
+	return []string{
+		"filelocation.masterdatafile", "filelocation.masterlogfile", "filelocation.defaultdatadir",
+		"filelocation.defaultlogdir",
+	}
 }
 
-// beginAgain prepares a new first start if the last one was interrupted. sqlservr copies its system databases only if master is
-// missing, and cannot start with an incomplete set. beginAgain renames the data folder and returns its new path. If the volume
-// may hold user data, it moves nothing and returns "". confs are the settings of the last start and of this one.
+// beginAgain prepares a new first start if the last one was interrupted. sqlservr copies its system
+// databases only if master is missing, and cannot start with an incomplete set. beginAgain renames the
+// data folder and returns its new path. If the volume may hold user data, it moves nothing and returns
+// "". confs are the settings of the last start and of this one.
 func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	if !volume.FirstStartPending(o) {
 		return "", nil
@@ -70,16 +75,21 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 		}
 		return to, volume.SyncDir(o.DataDir)
 	}
-	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it", mostInterrupted, o.DataDir, interruptedName)
+	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
+		mostInterrupted, o.DataDir, interruptedName)
 }
 
-// foreignFile reports whether the data folder has anything besides copiedFiles, or the rest of the volume has database files.
+// foreignFile reports whether the data folder has anything besides copiedFiles, or the rest of the volume
+// has database files.
 // The files of tempdb count too, because they show that a server has run.
 func foreignFile(volume, data string) (bool, error) {
 	foreign := false
 	err := filepath.WalkDir(volume, func(path string, e fs.DirEntry, err error) error {
 		switch {
-		case e != nil && e.IsDir() && filepath.Dir(path) == volume && (e.Name() == "lost+found" || strings.HasPrefix(e.Name(), interruptedName)):
+		case e != nil &&
+			e.IsDir() &&
+			filepath.Dir(path) == volume &&
+			(e.Name() == "lost+found" || strings.HasPrefix(e.Name(), interruptedName)):
 			return fs.SkipDir
 		case err != nil:
 			return err

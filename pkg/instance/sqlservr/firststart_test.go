@@ -30,12 +30,24 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		change func(config.Options) error
 		moves  bool
 	}{
-		"master alone":                       {files: inData("master.mdf"), moves: true},
-		"all but the last one":               {files: inData(copiedFiles()[:5]...), moves: true},
-		"all, but SQL Server was never up":   {files: inData(copiedFiles()...), moves: true},
-		"beside what a start leaves":         {files: append(inData("master.mdf"), "log/errorlog", ".system/instance_id", "secrets/machine-key", "mssql.conf"), moves: true},
-		"a setting of another place":         {files: half, conf: map[string]string{"filelocation.defaultbackupdir": "/b"}, moves: true},
-		"interrupted before":                 {files: append(inData("master.mdf"), interruptedName+"1/master.mdf"), moves: true},
+		"master alone":                     {files: inData("master.mdf"), moves: true},
+		"all but the last one":             {files: inData(copiedFiles()[:5]...), moves: true},
+		"all, but SQL Server was never up": {files: inData(copiedFiles()...), moves: true},
+		"beside what a start leaves": {
+			files: append(
+				inData("master.mdf"), "log/errorlog", ".system/instance_id", "secrets/machine-key", "mssql.conf",
+			),
+			moves: true,
+		},
+		"a setting of another place": {
+			files: half,
+			conf:  map[string]string{"filelocation.defaultbackupdir": "/b"},
+			moves: true,
+		},
+		"interrupted before": {
+			files: append(inData("master.mdf"), interruptedName+"1/master.mdf"),
+			moves: true,
+		},
 		"no master: a first start anyway":    {files: inData("model.mdf")},
 		"an empty volume":                    {},
 		"SQL Server was up":                  {files: inData("master.mdf", "tempdb.mdf")},
@@ -43,13 +55,24 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		"a file that only a user can know":   {files: append(inData("orders"), half...)},
 		"a folder among the data files":      {files: append(inData("sales/x"), half...)},
 		"a database elsewhere on the volume": {files: append([]string{"more/orders.NDF"}, half...)},
-		"the manager has logged in before":   {files: append([]string{".kubectl-mssql/" + volume.LoginFileName}, half...)},
-		"master lies elsewhere":              {files: half, conf: map[string]string{"filelocation.masterDataFile": "/m/master.mdf"}},
-		"databases lie elsewhere":            {files: half, conf: map[string]string{"filelocation.defaultdatadir": "/d"}},
-		"sa has logged in":                   {files: half, change: volume.FirstStartDone},
-		"the folder is a link": {files: []string{"real/master.mdf"}, change: func(o config.Options) error {
-			return os.Symlink(filepath.Join(o.DataDir, "real"), filepath.Join(o.DataDir, "data"))
-		}},
+		"the manager has logged in before": {
+			files: append([]string{".kubectl-mssql/" + volume.LoginFileName}, half...),
+		},
+		"master lies elsewhere": {
+			files: half,
+			conf:  map[string]string{"filelocation.masterDataFile": "/m/master.mdf"},
+		},
+		"databases lie elsewhere": {
+			files: half,
+			conf:  map[string]string{"filelocation.defaultdatadir": "/d"},
+		},
+		"sa has logged in": {files: half, change: volume.FirstStartDone},
+		"the folder is a link": {
+			files: []string{"real/master.mdf"},
+			change: func(o config.Options) error {
+				return os.Symlink(filepath.Join(o.DataDir, "real"), filepath.Join(o.DataDir, "data"))
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -89,7 +112,13 @@ func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 		}
 		got = append(got, filepath.Base(to))
 	}
-	if want := []string{interruptedName + "1", interruptedName + "2", interruptedName + "3", ".", "."}; !slices.Equal(got, want) {
+	if want := []string{
+		interruptedName + "1",
+		interruptedName + "2",
+		interruptedName + "3",
+		".",
+		".",
+	}; !slices.Equal(got, want) {
 		t.Errorf("moved to %q, want %q", got, want)
 	}
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// defaultFolder is a folder of SQL Server that a volume replaces: its setting, and the variable that overrides the setting.
+// defaultFolder is a folder of SQL Server that a volume replaces: its setting, and the variable that
+// overrides the setting.
 type defaultFolder struct {
 	kind              v1alpha1.VolumeKind
 	setting, variable string
@@ -26,8 +27,8 @@ func defaultFolders() []defaultFolder {
 	}
 }
 
-// useVolumes points the default folders at the mounted volumes. It returns the configuration and the environment to start with, and a
-// message for each setting and variable of the user that names another folder.
+// useVolumes points the default folders at the mounted volumes. It returns the configuration and the environment to
+// start with, and a message for each setting and variable of the user that names another folder.
 func useVolumes(o config.Options, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
 	for _, f := range defaultFolders() {
 		if !o.Mounts(f.kind) {
@@ -36,7 +37,8 @@ func useVolumes(o config.Options, c config.Config, environ []string) (_ config.C
 		dir := o.VolumeDir(f.kind)
 		ignore := func(what, value string) {
 			if value != "" && filepath.Clean(value) != dir {
-				ignored = append(ignored, fmt.Sprintf("%s is ignored: that folder is %s, on the %s volume. Remove it", what, dir, f.kind))
+				ignored = append(ignored,
+					fmt.Sprintf("%s is ignored: that folder is %s, on the %s volume. Remove it", what, dir, f.kind))
 			}
 		}
 		ignore("mssqlConf: "+f.setting, c.MSSQLConf[f.setting])

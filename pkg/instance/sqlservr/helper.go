@@ -13,15 +13,16 @@ import (
 
 const (
 	helperNice = 10
-	// The lowest level of the best-effort class of ioprio_set(2). The idle class can starve, and a log backup must arrive.
+	// The lowest level of the best-effort class of ioprio_set(2). The idle class can starve, and a log
+	// backup must arrive.
 	helperIOPriority   = 2<<13 | 7
 	ioPriorityOfGroup  = 2
 	ioPriorityOfThread = 1
 )
 
-// Helper returns a function that starts argv as a process that yields to SQL Server: it has a low priority for processor and
-// disk, and is the kernel's first choice when memory runs out. wait says how it exited. kill ends only that process, unlike
-// [Process.Kill], and does nothing after its exit.
+// Helper returns a function that starts argv as a process that yields to SQL Server: it has a low priority for
+// processor and disk, and is the kernel's first choice when memory runs out. wait says how it exited. kill ends only
+// that process, unlike [Process.Kill], and does nothing after its exit.
 func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait func() string, kill func(), err error) {
 	return func(stdin, stdout *os.File) (func() string, func(), error) {
 		p, err := r.Start(argv, env, "", []*os.File{stdin, stdout, os.Stderr})
@@ -37,8 +38,8 @@ func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait f
 	}
 }
 
-// demote addresses the process group, because priorities belong to threads. A sandbox can refuse each step, and the work
-// must still be done.
+// demote addresses the process group, because priorities belong to threads. A sandbox can refuse each step, and the
+// work must still be done.
 func (c *Process) demote() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
@@ -50,8 +51,8 @@ func (c *Process) demote() {
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", c.PID), []byte("1000"), 0)
 }
 
-// DemoteSelf gives the calling process the priorities of a helper. It addresses each thread, because a process that the kubelet has
-// started need not lead its process group.
+// DemoteSelf gives the calling process the priorities of a helper. It addresses each thread, because a process that the
+// kubelet has started need not lead its process group.
 func DemoteSelf() {
 	threads, _ := os.ReadDir("/proc/self/task")
 	for _, t := range threads {

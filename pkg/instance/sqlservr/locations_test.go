@@ -23,11 +23,21 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 	if err := os.WriteFile(master, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	stay := map[string]string{"filelocation.defaultlogdir": o.DataDir + "/logs", "filelocation.defaultdumpdir": scratch, "filelocation.masterdatafile": master}
+	stay := map[string]string{
+		"filelocation.defaultlogdir":  o.DataDir + "/logs",
+		"filelocation.defaultdumpdir": scratch,
+		"filelocation.masterdatafile": master,
+	}
 	all := map[string]string{"filelocation.defaultdatadir": scratch, "filelocation.masterlogfile": scratch + "/new.ldf"}
 	maps.Copy(all, stay)
-	p, err := PlanStart(o, config.Config{MSSQLConf: all}, []string{"MSSQL_BACKUP_DIR=" + scratch, "TZ=UTC"}, slog.New(slog.DiscardHandler))
-	if err != nil || !maps.Equal(p.Config.MSSQLConf, stay) || !slices.Equal(p.Environ, []string{"TZ=UTC"}) || len(all) != 5 {
+	p, err := PlanStart(o, config.Config{MSSQLConf: all}, []string{
+		"MSSQL_BACKUP_DIR=" + scratch,
+		"TZ=UTC",
+	}, slog.New(slog.DiscardHandler))
+	if err != nil ||
+		!maps.Equal(p.Config.MSSQLConf, stay) ||
+		!slices.Equal(p.Environ, []string{"TZ=UTC"}) ||
+		len(all) != 5 {
 		t.Fatalf("%v, %v, %v", err, p.Config.MSSQLConf, p.Environ)
 	}
 	for _, name := range []string{"defaultdatadir", "masterlogfile", "MSSQL_BACKUP_DIR"} {
@@ -37,7 +47,8 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 	}
 }
 
-// A server that loses its machine key cannot open its service master key, and so neither its endpoint nor a database with TDE.
+// A server that loses its machine key cannot open its service master key, and so neither its endpoint nor
+// a database with TDE.
 func TestPlanStart_LetsNoMachineKeyBeGeneratedOutsideTheVolumes(t *testing.T) {
 	t.Parallel()
 	const setting = "filelocation.machinekeyfile"
@@ -46,8 +57,14 @@ func TestPlanStart_LetsNoMachineKeyBeGeneratedOutsideTheVolumes(t *testing.T) {
 	if err := errors.Join(os.Mkdir(o.StateDir(), 0o700), os.WriteFile(scratch+"/in-use", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	for path, stays := range map[string]bool{scratch + "/new": false, scratch + "/in-use": true, o.DataDir + "/key": true} {
-		p, err := PlanStart(o, config.Config{MSSQLConf: map[string]string{setting: path}}, nil, slog.New(slog.DiscardHandler))
+	for path, stays := range map[string]bool{
+		scratch + "/new":    false,
+		scratch + "/in-use": true,
+		o.DataDir + "/key":  true,
+	} {
+		p, err := PlanStart(o, config.Config{
+			MSSQLConf: map[string]string{setting: path},
+		}, nil, slog.New(slog.DiscardHandler))
 		told := strings.Contains(strings.Join(p.Problems, "\n"), setting+" is ignored")
 		if err != nil || (p.Config.MSSQLConf[setting] == path) != stays || told == stays {
 			t.Errorf("%s: %v, %v, %q", path, err, p.Config.MSSQLConf, p.Problems)

@@ -18,7 +18,10 @@ import (
 type masterFile struct{ setting, name string }
 
 func masterFiles() []masterFile {
-	return []masterFile{{setting: "filelocation.masterdatafile", name: "master.mdf"}, {setting: "filelocation.masterlogfile", name: "mastlog.ldf"}}
+	return []masterFile{
+		{setting: "filelocation.masterdatafile", name: "master.mdf"},
+		{setting: "filelocation.masterlogfile", name: "mastlog.ldf"},
+	}
 }
 
 // path returns the file's path under the settings conf.
@@ -34,9 +37,9 @@ func masterPath(o config.Options, c config.Config) string {
 	return masterFiles()[0].path(o, c.MSSQLConf)
 }
 
-// keepMaster overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new master and
-// starts without its databases, logins and certificates. inForce is the mssql.conf of the last start. keepMaster returns the
-// configuration to start with, and a message for each ignored setting.
+// keepMaster overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new
+// master and starts without its databases, logins and certificates. inForce is the mssql.conf of the last start.
+// keepMaster returns the configuration to start with, and a message for each ignored setting.
 func keepMaster(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
 	var ignored []string
 	for _, f := range masterFiles() {
@@ -52,7 +55,10 @@ func keepMaster(o config.Options, c config.Config, inForce map[string]string) (c
 		if err != nil {
 			return c, nil, err
 		}
-		ignored = append(ignored, fmt.Sprintf("mssqlConf: %s is ignored: the file is at %s, and with %s the server would start without its databases", f.setting, is, wanted))
+		ignored = append(ignored, fmt.Sprintf(
+			"mssqlConf: %s is ignored: the file is at %s, and with %s the server would start without its databases",
+			f.setting, is, wanted,
+		))
 		c.MSSQLConf = maps.Clone(c.MSSQLConf)
 		if c.MSSQLConf == nil {
 			c.MSSQLConf = map[string]string{}
@@ -62,8 +68,8 @@ func keepMaster(o config.Options, c config.Config, inForce map[string]string) (c
 	return c, ignored, nil
 }
 
-// readConf parses an mssql.conf into a map with lowercase keys of the form section.key. It returns nil if the file does not
-// exist.
+// readConf parses an mssql.conf into a map with lowercase keys of the form section.key. It returns nil if
+// the file does not exist.
 func readConf(path string) (map[string]string, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -80,7 +86,9 @@ func readConf(path string) (map[string]string, error) {
 			section = strings.Trim(line, "[] ")
 			continue
 		}
-		if key, value, ok := strings.Cut(line, "="); ok && !strings.HasPrefix(line, "#") && !strings.HasPrefix(line, ";") {
+		if key, value, ok := strings.Cut(line, "="); ok &&
+			!strings.HasPrefix(line, "#") &&
+			!strings.HasPrefix(line, ";") {
 			conf[strings.ToLower(section+"."+strings.TrimSpace(key))] = strings.TrimSpace(value)
 		}
 	}

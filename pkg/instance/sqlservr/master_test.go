@@ -21,12 +21,54 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 		want    string
 		ignored int
 	}{
-		{name: "a new volume takes the path of the spec", there: nil, inForce: "", wanted: "here/m.mdf", want: "here/m.mdf", ignored: 0},
-		{name: "a living server keeps the usual path", there: []string{"data/master.mdf"}, inForce: "", wanted: "here/m.mdf", want: "data/master.mdf", ignored: 1},
-		{name: "a living server keeps the path of its first start", there: []string{"here/m.mdf"}, inForce: "here/m.mdf", wanted: "", want: "here/m.mdf", ignored: 1},
-		{name: "the path has not changed", there: []string{"here/m.mdf"}, inForce: "here/m.mdf", wanted: "here/m.mdf", want: "here/m.mdf", ignored: 0},
-		{name: "somebody has moved the file", there: []string{"there/m.mdf"}, inForce: "here/m.mdf", wanted: "there/m.mdf", want: "there/m.mdf", ignored: 0},
-		{name: "both are there: the one in use stays", there: []string{"here/m.mdf", "there/m.mdf"}, inForce: "here/m.mdf", wanted: "there/m.mdf", want: "here/m.mdf", ignored: 1},
+		{
+			name:    "a new volume takes the path of the spec",
+			there:   nil,
+			inForce: "",
+			wanted:  "here/m.mdf",
+			want:    "here/m.mdf",
+			ignored: 0,
+		},
+		{
+			name:    "a living server keeps the usual path",
+			there:   []string{"data/master.mdf"},
+			inForce: "",
+			wanted:  "here/m.mdf",
+			want:    "data/master.mdf",
+			ignored: 1,
+		},
+		{
+			name:    "a living server keeps the path of its first start",
+			there:   []string{"here/m.mdf"},
+			inForce: "here/m.mdf",
+			wanted:  "",
+			want:    "here/m.mdf",
+			ignored: 1,
+		},
+		{
+			name:    "the path has not changed",
+			there:   []string{"here/m.mdf"},
+			inForce: "here/m.mdf",
+			wanted:  "here/m.mdf",
+			want:    "here/m.mdf",
+			ignored: 0,
+		},
+		{
+			name:    "somebody has moved the file",
+			there:   []string{"there/m.mdf"},
+			inForce: "here/m.mdf",
+			wanted:  "there/m.mdf",
+			want:    "there/m.mdf",
+			ignored: 0,
+		},
+		{
+			name:    "both are there: the one in use stays",
+			there:   []string{"here/m.mdf", "there/m.mdf"},
+			inForce: "here/m.mdf",
+			wanted:  "there/m.mdf",
+			want:    "here/m.mdf",
+			ignored: 1,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -39,7 +81,8 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 				write(t, filepath.Join(o.DataDir, f), "")
 			}
 			if tt.inForce != "" {
-				write(t, filepath.Join(o.DataDir, confName), "# comment\n[filelocation]\nmasterdatafile = "+filepath.Join(o.DataDir, tt.inForce)+"\n")
+				write(t, filepath.Join(o.DataDir, confName),
+					"# comment\n[filelocation]\nmasterdatafile = "+filepath.Join(o.DataDir, tt.inForce)+"\n")
 			}
 			c := config.Config{MSSQLConf: map[string]string{"sqlagent.enabled": "true"}}
 			if tt.wanted != "" {

@@ -19,8 +19,8 @@ const (
 	exitSegmentation = 128 + int(syscall.SIGSEGV) // also what the watchdog of sqlservr passes on
 )
 
-// noIPv6 reports whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then cannot connect to host names, which
-// all endpoint addresses use.
+// noIPv6 reports whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then cannot connect to host names,
+// which all endpoint addresses use.
 func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	fd, err := socket(unix.AF_INET6, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err == nil {
@@ -29,7 +29,8 @@ func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	return errors.Is(err, unix.EAFNOSUPPORT)
 }
 
-// whyNode returns a known problem of this node that makes sqlservr exit at once, with its remedy, or "" if it finds none.
+// whyNode returns a known problem of this node that makes sqlservr exit at once, with its remedy, or ""
+// if it finds none.
 // sqlservr itself prints only error numbers.
 func whyNode(code int, read func(string) ([]byte, error)) string {
 	text := func(name string) string {
@@ -45,7 +46,8 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 	switch {
 	// A server reserves about 5,120 asynchronous I/O requests.
 	case usedErr == nil && mostErr == nil && most-used < 5120:
-		return fmt.Sprintf("the node has too few asynchronous I/O requests left (%d of %d are in use): set the kernel setting fs.aio-max-nr to 1048576 on the node", used, most)
+		return fmt.Sprintf("the node has too few asynchronous I/O requests left (%d of %d are in use): "+
+			"set the kernel setting fs.aio-max-nr to 1048576 on the node", used, most)
 	case code == exitSegmentation && strings.Contains(cpu, "flags") && !strings.Contains(cpu, " avx "):
 		return "the node's CPU has no AVX: SQL Server 2025 needs CU1 or newer there"
 	case code == exitAborted && kernelAtLeast(text("/proc/sys/kernel/osrelease"), 6, 7):

@@ -21,8 +21,14 @@ func TestNoIPv6_IsWhatTheKernelSays(t *testing.T) {
 
 func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 	t.Parallel()
-	const nr, most, cpu, kernel = "/proc/sys/fs/aio-nr", "/proc/sys/fs/aio-max-nr", "/proc/cpuinfo", "/proc/sys/kernel/osrelease"
-	healthy := map[string]string{nr: "10240\n", most: "65536\n", cpu: "flags\t\t: fpu sse2 avx avx2\n", kernel: "5.15.0-100-generic\n"}
+	const nr, most, cpu, kernel = "/proc/sys/fs/aio-nr", "/proc/sys/fs/aio-max-nr", "/proc/cpuinfo",
+		"/proc/sys/kernel/osrelease"
+	healthy := map[string]string{
+		nr:     "10240\n",
+		most:   "65536\n",
+		cpu:    "flags\t\t: fpu sse2 avx avx2\n",
+		kernel: "5.15.0-100-generic\n",
+	}
 	for name, c := range map[string]struct {
 		code int
 		file string

@@ -49,7 +49,8 @@ func InstallTLS(o config.Options) (config.TLSPaths, error) {
 
 const confName = "mssql.conf"
 
-// InstallConf writes mssql.conf, with a memory limit that fits the container, and the settings for a keytab that the pod mounts.
+// InstallConf writes mssql.conf, with a memory limit that fits the container, and the settings for a
+// keytab that the pod mounts.
 func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error {
 	c.MemoryLimitMB = memlimit.Fit(c.MemoryLimitMB, os.ReadFile)
 	if d := directory.Mounted(o.DirectoryDir); d != nil {
@@ -66,7 +67,8 @@ func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error
 
 // Plan describes the next start of sqlservr.
 type Plan struct {
-	// Config is the configuration without the settings that would harm the server. Its edition may be a product key: do not log it.
+	// Config is the configuration without the settings that would harm the server. Its edition may be a
+	// product key: do not log it.
 	Config config.Config
 	// Environ is the environment of the container without the variables that a volume replaces.
 	Environ []string
@@ -92,7 +94,8 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 	cfg, inForce := masterFromVariables(environ, wanted, inForce)
 	cfg, problems, err := keepMaster(o, cfg, inForce)
 	if err != nil {
-		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", volume.ExplainAccess(o.DataDir, err))
+		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w",
+			volume.ExplainAccess(o.DataDir, err))
 	}
 	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
 	problems = slices.Concat(problems, outside, tooMuch)
@@ -103,11 +106,14 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
 	kind, err := kindOfStart(o, cfg)
 	if err != nil {
-		return Plan{}, exit.Errorf(exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err))
+		return Plan{}, exit.Errorf(
+			exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err),
+		)
 	}
 	if cfg.Group != "" && noIPv6(unix.Socket) {
-		problems = append(problems, "the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
-			"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
+		problems = append(problems,
+			"the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
+				"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
 	}
 	return Plan{Config: cfg, Environ: environ, Kind: kind, Problems: problems}, nil
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Reaper starts sqlservr and reaps every child process that exits. As process 1, the instance manager inherits orphans, so it
-// waits for any child and tracks the ones that it started by PID.
+// Reaper starts sqlservr and reaps every child process that exits. As process 1, the instance manager inherits orphans,
+// so it waits for any child and tracks the ones that it started by PID.
 type Reaper struct {
 	// Until may shorten a pause of Collect, so that it wakes together with other loops.
 	Until func(time.Duration) time.Duration
@@ -33,7 +33,11 @@ type Reaper struct {
 
 // NewReaper returns a reaper. The caller must run Collect, or no Process is ever seen to exit.
 func NewReaper() *Reaper {
-	return &Reaper{children: map[int]*Process{}, all: os.Getpid() == 1, Until: func(d time.Duration) time.Duration { return d }}
+	return &Reaper{
+		children: map[int]*Process{},
+		all:      os.Getpid() == 1,
+		Until:    func(d time.Duration) time.Duration { return d },
+	}
 }
 
 // Process is one run of sqlservr.
@@ -54,7 +58,10 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 	r.mu.Lock() // held until the child is known, so that reap cannot miss its end
 	defer r.mu.Unlock()
 	p, err := r.startProcess(argv, &os.ProcAttr{
-		Dir: dir, Env: env, Files: files, Sys: &syscall.SysProcAttr{Setpgid: true},
+		Dir:   dir,
+		Env:   env,
+		Files: files,
+		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", argv[0], err)
@@ -82,8 +89,8 @@ func allowOpenFiles() error {
 	return nil
 }
 
-// LeaveNoCoreFiles disables core dumps for this process and its children. A dump contains passwords, and can be larger than the
-// free space on the node's disk.
+// LeaveNoCoreFiles disables core dumps for this process and its children. A dump contains passwords, and can be larger
+// than the free space on the node's disk.
 func LeaveNoCoreFiles() error {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &l); err != nil {
@@ -130,8 +137,8 @@ func (c *Process) Signal(sig syscall.Signal) error {
 	return syscall.Kill(c.PID, sig)
 }
 
-// Kill sends SIGKILL to the process group of sqlservr, which consists of two processes. If the instance manager is process 1,
-// it also kills every other process in the container.
+// Kill sends SIGKILL to the process group of sqlservr, which consists of two processes. If the instance manager is
+// process 1, it also kills every other process in the container.
 func (c *Process) Kill() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
@@ -144,8 +151,8 @@ func (c *Process) Kill() {
 	}
 }
 
-// Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can survive
-// and keep the volume's lock, unless the container exits too.
+// Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can
+// survive and keep the volume's lock, unless the container exits too.
 func (c *Process) Sweep() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
@@ -155,8 +162,8 @@ func (c *Process) Sweep() {
 // exitPoll is how often AwaitExit looks for the processes that are left.
 const exitPoll = 5 * time.Millisecond
 
-// AwaitExit reports whether every process of sqlservr has exited within the limit. After a kill, the second one keeps its port
-// and its files until the kernel has freed its memory.
+// AwaitExit reports whether every process of sqlservr has exited within the limit. After a kill, the second one keeps
+// its port and its files until the kernel has freed its memory.
 func (c *Process) AwaitExit(limit time.Duration) bool {
 	deadline := time.NewTimer(limit)
 	poll := time.NewTicker(exitPoll)
@@ -193,8 +200,8 @@ func (c *Process) Describe() string {
 	return fmt.Sprintf(advice.Exited+" with code %d", c.status.ExitStatus())
 }
 
-// BecomeSubreaper makes this process adopt its orphaned descendants if it is not process 1, as in a shared process namespace or
-// a test.
+// BecomeSubreaper makes this process adopt its orphaned descendants if it is not process 1, as in a
+// shared process namespace or a test.
 func BecomeSubreaper() error {
 	if os.Getpid() == 1 {
 		return nil

@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
-// RelaxTimers sets the timer slack of all threads of this process. Processes that the reaper starts keep the slack from before.
+// RelaxTimers sets the timer slack of all threads of this process. Processes that the reaper starts keep
+// the slack from before.
 // Call it before the first Start. It fails in a build with cgo.
 func (r *Reaper) RelaxTimers() error {
 	before, err := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
@@ -35,7 +36,8 @@ func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, er
 		if err := unix.Prctl(unix.PR_SET_TIMERSLACK, r.slack, 0, 0, 0); err != nil {
 			return nil, fmt.Errorf("restore the timer slack: %w", err)
 		}
-		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerslack.Relaxed), 0, 0, 0) }() // a failure only costs CPU
+		// a failure only costs CPU
+		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerslack.Relaxed), 0, 0, 0) }()
 	}
 	return os.StartProcess(argv[0], argv, attr)
 }

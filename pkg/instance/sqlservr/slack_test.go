@@ -33,7 +33,11 @@ func TestRelaxTimers_SparesChildren(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer out.Close()
-	p, err := r.Start([]string{"/bin/sh", "-c", "read n </proc/$$/timerslack_ns; echo $n"}, nil, "", []*os.File{nil, childOut})
+	p, err := r.Start([]string{
+		"/bin/sh",
+		"-c",
+		"read n </proc/$$/timerslack_ns; echo $n",
+	}, nil, "", []*os.File{nil, childOut})
 	childOut.Close()
 	if err != nil {
 		t.Fatal(err)

@@ -20,14 +20,17 @@ const (
 
 var versionLine = regexp.MustCompile(`(?m)^\s*Version\s+(\d+(?:\.\d+){3})\s*$`)
 
-// Version asks the program for its version. With PAL_PROGRAM_INFO, sqlservr prints it and exits without opening a database.
+// Version asks the program for its version. With PAL_PROGRAM_INFO, sqlservr prints it and exits without
+// opening a database.
 func (r *Reaper) Version(program string, environ []string) (string, error) {
 	out, in, err := os.Pipe()
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = out.Close() }()
-	p, err := r.Start([]string{program}, append(slices.Clip(environ), "PAL_PROGRAM_INFO=1"), "/", []*os.File{nil, in, in})
+	p, err := r.Start(
+		[]string{program}, append(slices.Clip(environ), "PAL_PROGRAM_INFO=1"), "/", []*os.File{nil, in, in},
+	)
 	_ = in.Close()
 	if err != nil {
 		return "", err

@@ -22,13 +22,13 @@ const (
 	IdleTimeout = 10 * time.Minute
 	// databasesAtOnce is how many tasks work on databases at the same time.
 	databasesAtOnce = 2
-	// agreedAtOnce is how many additional tasks can run for databases that a user has explicitly requested. They wait for
-	// seeding however long it takes, so they have their own limit and do not block the others.
+	// agreedAtOnce is how many additional tasks can run for databases that a user has explicitly requested. They wait
+	// for seeding however long it takes, so they have their own limit and do not block the others.
 	agreedAtOnce = 8
 )
 
-// Queue holds the running tasks: several for databases, or one of another kind. Their progress is stored in SQL Server, not
-// here.
+// Queue holds the running tasks: several for databases, or one of another kind. Their progress is stored
+// in SQL Server, not here.
 type Queue struct {
 	clock clock.PassiveClock
 
@@ -56,7 +56,11 @@ type entry struct {
 
 // NewQueue returns an empty queue. Tasks make progress only while Serve runs.
 func NewQueue() *Queue {
-	return &Queue{clock: clock.RealClock{}, begun: make(chan *entry, databasesAtOnce+agreedAtOnce), ended: map[string]ended{}}
+	return &Queue{
+		clock: clock.RealClock{},
+		begun: make(chan *entry, databasesAtOnce+agreedAtOnce),
+		ended: map[string]ended{},
+	}
 }
 
 // Ask begins a task, or reports its progress. A final answer is returned once; asking again after that begins the task
@@ -88,8 +92,11 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	next := &entry{
-		doc: t, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
-		ctx: ctx, cancel: cancel, forget: time.AfterFunc(IdleTimeout, cancel),
+		doc:    t,
+		answer: ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
+		ctx:    ctx,
+		cancel: cancel,
+		forget: time.AfterFunc(IdleTimeout, cancel),
 	}
 	ts.now = append(ts.now, next)
 	ts.begun <- next // never blocks: the buffer has room for the maximum number of tasks
@@ -153,13 +160,17 @@ func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
 
 // Refused returns the answer for a task that is not carried out.
 func Refused(format string, args ...any) ag.TaskAnswer {
-	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)}}
+	return ag.TaskAnswer{
+		State: ag.TaskRefused,
+		Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)},
+	}
 }
 
 // Work carries out one task and returns its final answer. It may report progress on the way.
 type Work func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
 
-// Serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the tasks and waits for them.
+// Serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the
+// tasks and waits for them.
 func (ts *Queue) Serve(ctx context.Context, work Work) {
 	var working sync.WaitGroup
 	defer working.Wait()

@@ -19,9 +19,12 @@ func Detached(o config.Options) error {
 	return ifDeviceGone(err)
 }
 
-// ifDeviceGone includes EROFS, because ext4 turns read-only when it cannot write its journal. A full volume is not gone.
+// ifDeviceGone includes EROFS, because ext4 turns read-only when it cannot write its journal. A full
+// volume is not gone.
 func ifDeviceGone(err error) error {
-	for _, gone := range []error{syscall.EIO, syscall.EROFS, syscall.ENXIO, syscall.ENODEV, syscall.ENOTCONN, syscall.ESHUTDOWN} {
+	for _, gone := range []error{
+		syscall.EIO, syscall.EROFS, syscall.ENXIO, syscall.ENODEV, syscall.ENOTCONN, syscall.ESHUTDOWN,
+	} {
 		if errors.Is(err, gone) {
 			return err
 		}

@@ -31,7 +31,11 @@ func Recall(texts map[string][]byte, write func(name string, text []byte) error,
 	} else {
 		mem.belongTo(agUID)
 	}
-	return Files{State: mem, Objects: known, Login: &LoginFile{document: document{path: LoginFileName, write: write}}}, nil
+	return Files{
+		State:   mem,
+		Objects: known,
+		Login:   &LoginFile{document: document{path: LoginFileName, write: write}},
+	}, nil
 }
 
 // Open reads the files in the state directory. Only the state file is essential: if another one cannot be read,
@@ -47,7 +51,8 @@ func Open(dir, agUID string, log *slog.Logger) (Files, error) {
 	}
 	own, err := OpenLogin(dir)
 	if err != nil {
-		log.Warn("Password of the manager's own login could not be read: sa creates the login again", "err", err.Error())
+		log.Warn("Password of the manager's own login could not be read: sa creates the login again",
+			"err", err.Error())
 	}
 	return Files{State: mem, Objects: known, Login: own}, nil
 }

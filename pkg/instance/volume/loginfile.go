@@ -15,16 +15,16 @@ import (
 	"sync"
 )
 
-// LoginFileName is the file with the password of the instance manager's login. It is on the same volume as master, so the
-// two are restored or moved together.
+// LoginFileName is the file with the password of the instance manager's login. It is on the same volume as master, so
+// the two are restored or moved together.
 const LoginFileName = "login.json"
 
 // Login is the content of the file.
 type Login struct {
 	FormatVersion int    `json:"formatVersion"`
 	Password      string `json:"password"`
-	// SASecret is the SecretMark of the password of sa that was last applied from its Secret. It detects a changed Secret, and
-	// is too short to reveal the password.
+	// SASecret is the SecretMark of the password of sa that was last applied from its Secret. It detects a changed
+	// Secret, and is too short to reveal the password.
 	SASecret string `json:"saSecret,omitempty"`
 }
 

@@ -17,7 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// MachineKeyPath returns where SQL Server keeps the key that opens its service master key, and that of a contained group.
+// MachineKeyPath returns where SQL Server keeps the key that opens its service master key, and that of a
+// contained group.
 func MachineKeyPath(o config.Options, c config.Config) string {
 	for key, path := range c.MSSQLConf {
 		if strings.EqualFold(key, "filelocation.machinekeyfile") {
@@ -31,8 +32,8 @@ func groupsKey(o config.Options) ([]byte, error) {
 	return os.ReadFile(filepath.Join(o.MachineKeyDir, v1alpha1.MachineKeyEntry))
 }
 
-// InstallMachineKey gives a volume without a machine key that of its contained group. Call it before each start, because SQL Server
-// otherwise generates one. It never replaces a key: the server's own keys depend on it.
+// InstallMachineKey gives a volume without a machine key that of its contained group. Call it before each start,
+// because SQL Server otherwise generates one. It never replaces a key: the server's own keys depend on it.
 func InstallMachineKey(o config.Options, c config.Config) error {
 	if !c.Contained {
 		return nil
@@ -43,7 +44,8 @@ func InstallMachineKey(o config.Options, c config.Config) error {
 	}
 	key, err := groupsKey(o)
 	if err != nil || len(key) == 0 {
-		return exit.Errorf(exit.Config, "a replica of a contained group does not start without the machine key in Secret %s: %s",
+		return exit.Errorf(exit.Config,
+			"a replica of a contained group does not start without the machine key in Secret %s: %s",
 			v1alpha1.MachineKeySecretName(c.Name), advice.For(c.Namespace, c.Name).Status())
 	}
 	if err = os.MkdirAll(filepath.Dir(path), 0o770); err == nil {
@@ -55,7 +57,8 @@ func InstallMachineKey(o config.Options, c config.Config) error {
 	return nil
 }
 
-// OtherMachineKey returns a sentence if the volume is known to have another machine key than its contained group, and otherwise "".
+// OtherMachineKey returns a sentence if the volume is known to have another machine key than its
+// contained group, and otherwise "".
 func OtherMachineKey(o config.Options, c config.Config, replica string) string {
 	if !c.Contained {
 		return ""
@@ -65,7 +68,8 @@ func OtherMachineKey(o config.Options, c config.Config, replica string) string {
 	if noSecret != nil || noKey != nil || bytes.Equal(has, wanted) {
 		return ""
 	}
-	return fmt.Sprintf("the volume of %s has another machine key than Secret %s, and the operator replaces neither. If the Secret has the group's key, "+
+	return fmt.Sprintf("the volume of %s has another machine key than Secret %s, and the operator replaces neither. "+
+		"If the Secret has the group's key, "+
 		"rebuild this replica: %s. Otherwise put the key of a working replica into the Secret",
 		replica, v1alpha1.MachineKeySecretName(c.Name), advice.For(c.Namespace, c.Name).Reinit(replica))
 }

@@ -27,7 +27,9 @@ func TestMachineKey_IsInstalledOnceAndNeverReplaced(t *testing.T) {
 		}
 		err := InstallMachineKey(o, c)
 		has, _ := os.ReadFile(filepath.Join(o.DataDir, "secrets", "machine-key"))
-		if told := OtherMachineKey(o, c, "shop-0"); err != nil || string(has) != "first" || (told == "") != (key == "first") {
+		if told := OtherMachineKey(o, c, "shop-0"); err != nil ||
+			string(has) != "first" ||
+			(told == "") != (key == "first") {
 			t.Errorf("with the %s key: %v, the volume has %s: %s", key, err, has, told)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// ReadMounts returns the mounts of this container, so that a volume also counts that is not in the spec any more, or that a webhook
-// has added. read is os.ReadFile outside tests.
+// ReadMounts returns the mounts of this container, so that a volume also counts that is not in the spec any more, or
+// that a webhook has added. read is os.ReadFile outside tests.
 func ReadMounts(o config.Options, read func(string) ([]byte, error)) (config.Mounts, error) {
 	text, err := read("/proc/self/mountinfo")
 	if err != nil {

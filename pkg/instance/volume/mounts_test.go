@@ -23,9 +23,18 @@ func TestReadMounts_KnowsWhatIsLostWithThePod(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, lost := range map[string]bool{
-		"/var/opt/mssql/data/a.mdf": false, `C:\var\opt\mssql\data\a.mdf`: false, "/VAR/opt/mssql/a": false, "/my share/a": false, "/scratch/disk/a": false,
-		"https://example.com/a.mdf": false, "": false,
-		"/data/a.mdf": true, "/scratch/a": true, "/memory/a": true, "/tmp/a": true, "/var/opt/mssql/../a": true, "/var/opt/mssql-volumes/log/a": true,
+		"/var/opt/mssql/data/a.mdf":   false,
+		`C:\var\opt\mssql\data\a.mdf`: false,
+		"/VAR/opt/mssql/a":            false,
+		"/my share/a":                 false,
+		"/scratch/disk/a":             false,
+		"https://example.com/a.mdf":   false, "": false,
+		"/data/a.mdf":                  true,
+		"/scratch/a":                   true,
+		"/memory/a":                    true,
+		"/tmp/a":                       true,
+		"/var/opt/mssql/../a":          true,
+		"/var/opt/mssql-volumes/log/a": true,
 	} {
 		if mounts.Loses(path) != lost {
 			t.Errorf("%s: lost is %t", path, !lost)

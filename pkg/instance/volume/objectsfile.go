@@ -29,7 +29,8 @@ const objectsFormat = 1
 // Objects is what the instance manager stores about the group's databases, logins and jobs.
 type Objects struct {
 	FormatVersion int `json:"formatVersion"`
-	// Suspended lists the secondary databases that the instance manager suspended for a stop and has not yet seen resumed.
+	// Suspended lists the secondary databases that the instance manager suspended for a stop and has not
+	// yet seen resumed.
 	Suspended []string `json:"suspended,omitempty"`
 	// Databases records the databases that have ever been in the group.
 	Databases ag.DatabaseRecord `json:"databases,omitzero"`
@@ -51,8 +52,8 @@ type Objects struct {
 	Replacements []ReplaceNote `json:"replacements,omitempty"`
 	// Certificates are the thumbprints of those in master that have protected a database or a backup.
 	Certificates []string `json:"certificates,omitempty"`
-	// Checksum is the checksum that was read from the file; sign computes the new one. Without this field, the checksum is an
-	// unknown JSON member, and every write must search the file for the members of a later release.
+	// Checksum is the checksum that was read from the file; sign computes the new one. Without this field, the checksum
+	// is an unknown JSON member, and every write must search the file for the members of a later release.
 	Checksum string `json:"checksum,omitempty"`
 }
 
@@ -67,11 +68,12 @@ func (r *Objects) BelongTo(uid string) {
 	}
 }
 
-// checksumMember holds the digest of all other members, because the owner of a database can overwrite the file with BACKUP.
+// checksumMember holds the digest of all other members, because the owner of a database can overwrite the
+// file with BACKUP.
 const checksumMember = "checksum"
 
-// digest returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the checksum
-// stored in the document, or empty.
+// digest returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the
+// checksum stored in the document, or empty.
 func digest(text []byte) (sum, told string, err error) {
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
@@ -163,8 +165,8 @@ func OpenObjects(dir string) (*ObjectsFile, error) {
 	return f, nil
 }
 
-// recall loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content empty, so
-// the databases that it listed then appear as suspended by a user.
+// recall loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content
+// empty, so the databases that it listed then appear as suspended by a user.
 func (f *ObjectsFile) recall(text []byte) error {
 	if len(text) == 0 {
 		return nil
@@ -191,7 +193,8 @@ func (f *ObjectsFile) Get() Objects {
 	return f.now
 }
 
-// Update applies change and returns when the result is on the disk. If the write fails, Get keeps returning the old content.
+// Update applies change and returns when the result is on the disk. If the write fails, Get keeps
+// returning the old content.
 func (f *ObjectsFile) Update(change func(*Objects)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -17,17 +17,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// pairPrefix begins the name of the mark that a data volume and its log volume have in common. The mark is an empty directory,
-// because the owner of a database can overwrite any file with BACKUP, but cannot create or remove a directory.
+// pairPrefix begins the name of the mark that a data volume and its log volume have in common. The mark
+// is an empty directory, because the owner of a database can overwrite any file with BACKUP, but cannot
+// create or remove a directory.
 const pairPrefix = ".log-volume-"
 
-// CheckOthers returns an error unless SQL Server can write to all mounted volumes, and the data volume has its own log volume
-// or never had one. It marks a new pair. Without its transaction logs a database does not open, and a secondary lacks commits that
-// it has acknowledged.
+// CheckOthers returns an error unless SQL Server can write to all mounted volumes, and the data volume has its own log
+// volume or never had one. It marks a new pair. Without its transaction logs a database does not open, and a secondary
+// lacks commits that it has acknowledged.
 func CheckOthers(o config.Options, c config.Config, replica string) error {
 	for _, kind := range o.Volumes {
 		if err := checkWritable(o.VolumeDir(kind)); err != nil {
-			return exit.Errorf(exit.Volume, "SQL Server cannot write to its %s volume (PVC %s): %w", kind, kind.ClaimName(replica), err)
+			return exit.Errorf(exit.Volume, "SQL Server cannot write to its %s volume (PVC %s): %w",
+				kind, kind.ClaimName(replica), err)
 		}
 	}
 	if err := checkPair(o, c, replica); err != nil {
@@ -56,7 +58,8 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 	case err != nil:
 		return err
 	case !o.Mounts(v1alpha1.VolumeLog) && len(own) > 0:
-		return fmt.Errorf("the transaction logs of %s are on a log volume that this pod does not have, so SQL Server was not started. "+
+		return fmt.Errorf("the transaction logs of %s are on a log volume that this pod does not have, "+
+			"so SQL Server was not started. "+
 			"Delete the resource, which keeps its PVCs, and apply it again with spec.storage.volumes.log", data)
 	case !o.Mounts(v1alpha1.VolumeLog):
 		return nil
@@ -72,11 +75,14 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 		if len(marks) == 0 {
 			what = "is a new volume"
 		}
-		return fmt.Errorf("PVC %s %s and lacks the transaction logs of %s, so SQL Server was not started. Bring back the original log volume, or %s",
+		return fmt.Errorf("PVC %s %s and lacks the transaction logs of %s, so SQL Server was not started. "+
+			"Bring back the original log volume, or %s",
 			logs, what, data, withoutLogs(c, replica))
 	case len(marks) > 0 && hasFiles:
-		return fmt.Errorf("PVC %s has the transaction logs of another data volume than %s, so SQL Server was not started. "+
-			"Bring back that data volume or, if you do not need these logs: %s", logs, data, advice.DeletePVCAndPod(c.Namespace, logs, replica))
+		return fmt.Errorf("PVC %s has the transaction logs of another data volume than %s, "+
+			"so SQL Server was not started. "+
+			"Bring back that data volume or, if you do not need these logs: %s",
+			logs, data, advice.DeletePVCAndPod(c.Namespace, logs, replica))
 	}
 	return markPair(o, marks)
 }
@@ -106,8 +112,8 @@ func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	return marks, hasFiles, nil
 }
 
-// markPair gives both volumes a new mark. stale are the marks of a log volume without files. The data volume is marked last, so
-// that the next run begins again if this one is interrupted.
+// markPair gives both volumes a new mark. stale are the marks of a log volume without files. The data volume is marked
+// last, so that the next run begins again if this one is interrupted.
 func markPair(o config.Options, stale []string) error {
 	logs := o.VolumeDir(v1alpha1.VolumeLog)
 	var err error

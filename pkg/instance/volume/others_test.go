@@ -16,7 +16,11 @@ import (
 // newPair returns the options of a pod with an empty data volume and an empty log volume.
 func newPair(t *testing.T) config.Options {
 	t.Helper()
-	o := config.Options{DataDir: t.TempDir(), VolumesDir: t.TempDir(), Volumes: []v1alpha1.VolumeKind{v1alpha1.VolumeLog}}
+	o := config.Options{
+		DataDir:    t.TempDir(),
+		VolumesDir: t.TempDir(),
+		Volumes:    []v1alpha1.VolumeKind{v1alpha1.VolumeLog},
+	}
 	for _, dir := range []string{o.StateDir(), filepath.Join(o.VolumeDir(v1alpha1.VolumeLog), "lost+found")} {
 		if err := os.MkdirAll(dir, 0o770); err != nil {
 			t.Fatal(err)
@@ -34,7 +38,9 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 			t.Fatal(err)
 		}
 		if withLogs {
-			if err := os.WriteFile(filepath.Join(o.VolumeDir(v1alpha1.VolumeLog), "app_log.ldf"), nil, 0o600); err != nil {
+			if err := os.WriteFile(
+				filepath.Join(o.VolumeDir(v1alpha1.VolumeLog), "app_log.ldf"), nil, 0o600,
+			); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -48,18 +54,34 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 		o    config.Options
 		want string
 	}{
-		"its own":                        {o: started(true), want: ""},
-		"never one":                      {o: config.Options{DataDir: newPair(t).DataDir}, want: ""},
-		"none":                           {o: config.Options{DataDir: started(true).DataDir}, want: "apply it again with spec.storage.volumes.log"},
-		"a new one":                      {o: mix(started(true), newPair(t)), want: "PVC log-demo-1 is a new volume"},
-		"swapped":                        {o: mix(started(true), started(true)), want: "kubectl mssql reinit demo demo-1"},
-		"new data with another's logs":   {o: mix(newPair(t), started(true)), want: "kubectl delete pvc/log-demo-1 pod/demo-1 -n prod"},
+		"its own":   {o: started(true), want: ""},
+		"never one": {o: config.Options{DataDir: newPair(t).DataDir}, want: ""},
+		"none": {
+			o:    config.Options{DataDir: started(true).DataDir},
+			want: "apply it again with spec.storage.volumes.log",
+		},
+		"a new one": {o: mix(started(true), newPair(t)), want: "PVC log-demo-1 is a new volume"},
+		"swapped": {
+			o:    mix(started(true), started(true)),
+			want: "kubectl mssql reinit demo demo-1",
+		},
+		"new data with another's logs": {
+			o:    mix(newPair(t), started(true)),
+			want: "kubectl delete pvc/log-demo-1 pod/demo-1 -n prod",
+		},
 		"interrupted between both marks": {o: mix(newPair(t), started(false)), want: ""},
-		"not mounted":                    {o: mix(newPair(t), config.Options{VolumesDir: t.TempDir(), Volumes: []v1alpha1.VolumeKind{v1alpha1.VolumeBackup}}), want: "cannot write to its backup volume"},
+		"not mounted": {
+			o: mix(newPair(t), config.Options{
+				VolumesDir: t.TempDir(),
+				Volumes:    []v1alpha1.VolumeKind{v1alpha1.VolumeBackup},
+			}),
+			want: "cannot write to its backup volume",
+		},
 	} {
 		for range 2 { // a refusal must change nothing, and a new pair must be recognized
 			err := CheckOthers(c.o, group, "demo-1")
-			if (c.want == "" && err != nil) || (c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want))) {
+			if (c.want == "" && err != nil) ||
+				(c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want))) {
 				t.Errorf("%s: got %v, want %q", name, err, c.want)
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"syscall"
 )
 
-// ReplaceFile writes content durably and atomically, unless the file has it already. On a full volume it overwrites a small
-// file in place, because the server must be able to start and be promoted so that space can be freed.
+// ReplaceFile writes content durably and atomically, unless the file has it already. On a full volume it overwrites a
+// small file in place, because the server must be able to start and be promoted so that space can be freed.
 func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 	return writeFile(path, content, mode, exchangeFile)
 }
@@ -54,8 +54,8 @@ func exchangeFile(path string, content []byte, mode fs.FileMode) error {
 // oneBlock is the minimum space, in bytes, that common file systems allocate for a nonempty file.
 const oneBlock = 4096
 
-// overwriteFile overwrites a small file in place, which needs no free space. It is not atomic: a node crash during the write
-// can leave a partial file, which the next start rewrites or treats as damaged.
+// overwriteFile overwrites a small file in place, which needs no free space. It is not atomic: a node crash during the
+// write can leave a partial file, which the next start rewrites or treats as damaged.
 func overwriteFile(path string, content []byte, mode fs.FileMode) error {
 	if info, err := os.Stat(path); err != nil || info.Size() == 0 || len(content) > oneBlock {
 		return errors.Join(err, syscall.ENOSPC)

@@ -28,8 +28,13 @@ func TestReplaceFile_OnAFullVolume(t *testing.T) {
 		"a longer text":                    {old: "old", content: "a longer text", mode: 0o600, taken: true},
 		"a shorter text":                   {old: "the text of before", content: "new", mode: 0o640, taken: true},
 		"the renewed key of a certificate": {old: "key", content: "new key", mode: 0o400, taken: true},
-		"more than the file's block holds": {old: "old", content: string(make([]byte, oneBlock+1)), mode: 0o600, taken: false},
-		"a file that does not exist":       {old: "", content: "new", mode: 0o600, taken: false},
+		"more than the file's block holds": {
+			old:     "old",
+			content: string(make([]byte, oneBlock+1)),
+			mode:    0o600,
+			taken:   false,
+		},
+		"a file that does not exist": {old: "", content: "new", mode: 0o600, taken: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -11,25 +11,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ReplaceNote is what a server knows of the replacement of a database. Each fact is on the disk before the statement that
-// depends on it.
+// ReplaceNote is what a server knows of the replacement of a database. Each fact is on the disk before
+// the statement that depends on it.
 type ReplaceNote struct {
 	Identity string         `json:"identity" keep:"id"`
 	Task     ag.ReplaceTask `json:"task"`
 	// Restore is the identity of the restore that creates the new database.
 	Restore string `json:"restore"`
-	// Old and New are the GUIDs of the two databases on this server. Old is empty if an earlier primary has swapped it out, and
-	// New until the restore has finished.
+	// Old and New are the GUIDs of the two databases on this server. Old is empty if an earlier primary has swapped it
+	// out, and New until the restore has finished.
 	Old string `json:"old,omitempty"`
 	New string `json:"new,omitempty"`
 	// Broker is true if the old database had Service Broker on. Without that database, its backups say so.
 	Broker bool `json:"broker,omitempty"`
-	// Prepared is true once the new database has its settings and a full backup. Epoch is the grant under which that was taken.
+	// Prepared is true once the new database has its settings and a full backup. Epoch is the grant under
+	// which that was taken.
 	Prepared bool  `json:"prepared,omitempty"`
 	Epoch    int64 `json:"epoch,omitempty"`
 	// SwapUntil is when the last batch of the swap expires. It is zero if none was sent.
 	SwapUntil time.Time `json:"swapUntil,omitzero"`
-	// Opened is true if the new database can have accepted writes. It is never dropped then. Joined is true once it was in the group.
+	// Opened is true if the new database can have accepted writes. It is never dropped then. Joined is
+	// true once it was in the group.
 	Opened bool `json:"opened,omitempty"`
 	Joined bool `json:"joined,omitempty"`
 	// Keeps is true while the old database is here under its new name, and read-only.

@@ -23,8 +23,8 @@ type RestoreNote struct {
 	// Broker says whether it had Service Broker on, if that is known.
 	Broker *bool `json:"broker,omitempty"`
 
-	// Digest covers the IDs of the first Steps sets of the plan. The database contains no other set, so any plan that begins
-	// with them can continue.
+	// Digest covers the IDs of the first Steps sets of the plan. The database contains no other set, so any plan that
+	// begins with them can continue.
 	Steps  int    `json:"steps,omitempty"`
 	Digest string `json:"digest,omitempty"`
 	// DataSteps counts the full and differential backups that are applied. SQL Server knows which logs are.
@@ -41,7 +41,8 @@ type RestoreNote struct {
 	Ended   time.Time            `json:"ended,omitzero"`
 	Failure *ag.Error            `json:"failure,omitempty"`
 	Report  backup.RestoreReport `json:"report,omitzero"`
-	// Marked is true if the database got the extended property of a copy to look at. Released is true once it is no such copy.
+	// Marked is true if the database got the extended property of a copy to look at. Released is true
+	// once it is no such copy.
 	Marked   bool `json:"marked,omitempty"`
 	Released bool `json:"released,omitempty"`
 }

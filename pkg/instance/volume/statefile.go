@@ -18,8 +18,8 @@ import (
 // StateFileName is the file in the state directory that outlives the container.
 const StateFileName = "memory.json"
 
-// State is what must be on the disk before it is promised to others. Members that only a later release knows are preserved
-// (package jsonmerge); those in Authority are dropped with the custom resource.
+// State is what must be on the disk before it is promised to others. Members that only a later release knows are
+// preserved (package jsonmerge); those in Authority are dropped with the custom resource.
 type State struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).
 	Authority lease.Persisted `json:"authority"`
@@ -44,8 +44,8 @@ type StateFile struct {
 
 func replacePrivate(path string, b []byte) error { return ReplaceFile(path, b, 0o640) }
 
-// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK; a damaged
-// file is renamed and proves nothing, and the server still starts.
+// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK; a
+// damaged file is renamed and proves nothing, and the server still starts.
 func OpenState(dir, agUID string) (*StateFile, error) {
 	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivate}}
 	b, err := os.ReadFile(m.path)
@@ -93,8 +93,8 @@ func (m *StateFile) Get() State {
 	return m.now
 }
 
-// Update applies change and returns the new state once it is on the disk. If the write fails, it keeps and returns the old
-// state.
+// Update applies change and returns the new state once it is on the disk. If the write fails, it keeps
+// and returns the old state.
 func (m *StateFile) Update(change func(*State)) (State, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -106,14 +106,22 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 		left   []string
 	}{
 		{uid: "uid-1", change: func(p *State) { p.Runs++ }, left: []string{"1", "2", "3", "4", "5"}},
-		{uid: "uid-1", change: func(p *State) {
-			p.Authority.Swaps = 5
-			p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
-		}, left: []string{"1", "2", "3", "4", "5"}},
-		{uid: "uid-1", change: func(p *State) {
-			p.Authority.Seal = nil
-			p.Authority.Holder = ag.Run{PodUID: "p", Nonce: "m"}
-		}, left: []string{"3", "4", "5"}},
+		{
+			uid: "uid-1",
+			change: func(p *State) {
+				p.Authority.Swaps = 5
+				p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
+			},
+			left: []string{"1", "2", "3", "4", "5"},
+		},
+		{
+			uid: "uid-1",
+			change: func(p *State) {
+				p.Authority.Seal = nil
+				p.Authority.Holder = ag.Run{PodUID: "p", Nonce: "m"}
+			},
+			left: []string{"3", "4", "5"},
+		},
 		{uid: "uid-1", change: func(p *State) { p.Fenced = nil }, left: []string{"3", "5"}},
 		{uid: "uid-2", change: func(p *State) { p.Runs++ }, left: []string{"5"}},
 	}

@@ -14,12 +14,14 @@ type Program struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
-// Admits returns an error if p has opened the volume and next is an older major version. remedy says what else a person can do.
+// Admits returns an error if p has opened the volume and next is an older major version. remedy says what
+// else a person can do.
 // An unknown version is admitted: SQL Server itself refuses files that are too new.
 func (p Program) Admits(next Program, remedy string) error {
 	if !ag.NewerMajor(p.Version, next.Version) {
 		return nil
 	}
-	return exit.Errorf(exit.Downgrade, "cannot start %s: the volume was upgraded to %s. Set spec.image to an image of that version%s",
+	return exit.Errorf(exit.Downgrade,
+		"cannot start %s: the volume was upgraded to %s. Set spec.image to an image of that version%s",
 		ag.ProductName(next.Version), ag.ProductName(p.Version), remedy)
 }

@@ -21,8 +21,8 @@ import (
 // LockFileName is the file in the state directory that is locked while a run of this volume's server is alive.
 const LockFileName = "lock"
 
-// Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error, because the
-// server must start so that space can be freed.
+// Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error,
+// because the server must start so that space can be freed.
 func Check(o config.Options) error {
 	info, err := os.Stat(o.DataDir)
 	switch {
@@ -47,8 +47,8 @@ func Check(o config.Options) error {
 	if err := os.Remove(probe.Name()); err != nil {
 		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
-	// A volume without fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user. Report that
-	// here, because sqlservr exits with only an error code.
+	// A volume without fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user.
+	// Report that here, because sqlservr exits with only an error code.
 	for _, name := range []string{"data", "log", "secrets", ".system"} {
 		path := filepath.Join(o.DataDir, name)
 		err := unix.Access(path, unix.R_OK|unix.W_OK|unix.X_OK)
@@ -69,7 +69,8 @@ func ExplainAccess(path string, err error) error {
 				owner = fmt.Sprintf(" it belongs to %d:%d with mode %04o;", st.Uid, st.Gid, info.Mode().Perm())
 			}
 		}
-		return fmt.Errorf("%w: user %[2]d (group %[3]d) has no access;%[4]s set spec.podSecurityContext.fsGroup or, if the storage ignores that, change the owner of the volume's files to %[2]d",
+		return fmt.Errorf("%w: user %[2]d (group %[3]d) has no access;%[4]s set spec.podSecurityContext.fsGroup or, "+
+			"if the storage ignores that, change the owner of the volume's files to %[2]d",
 			err, os.Getuid(), os.Getgid(), owner)
 	case errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%w: the volume is mounted read-only; check the node's log for I/O errors", err)
@@ -79,9 +80,9 @@ func ExplainAccess(path string, err error) error {
 	return err
 }
 
-// Lock takes the exclusive lock on the data volume. The caller must keep the returned file open and pass it to sqlservr: while
-// either process is alive, no other run on any node can start a server on this volume. A killed run holds the lock until its
-// last process exits, so Lock retries at the interval every until patience has elapsed.
+// Lock takes the exclusive lock on the data volume. The caller must keep the returned file open and pass it to
+// sqlservr: while either process is alive, no other run on any node can start a server on this volume. A killed run
+// holds the lock until its last process exits, so Lock retries at the interval every until patience has elapsed.
 func Lock(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
 	path := filepath.Join(o.StateDir(), LockFileName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
@@ -106,7 +107,8 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 		case <-deadline.C:
 			_ = f.Close()
 			return nil, exit.Errorf(exit.Locked,
-				"the data volume is in use: another run of this server holds the lock %s; it must stop before this one can start", path)
+				"the data volume is in use: another run of this server holds the lock %s; "+
+					"it must stop before this one can start", path)
 		case <-ctx.Done():
 			_ = f.Close()
 			return nil, exit.Errorf(exit.Locked, "lock %s: %w", path, ctx.Err())
@@ -114,8 +116,8 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 	}
 }
 
-// FirstStartFileName is the marker file of a first start that has not succeeded yet. If that start is interrupted, the next one
-// must set the password of sa.
+// FirstStartFileName is the marker file of a first start that has not succeeded yet. If that start is interrupted, the
+// next one must set the password of sa.
 const FirstStartFileName = "first-start"
 
 // FirstStartPending reports whether sa has never logged in since the volume was new.

@@ -10,7 +10,8 @@ import (
 
 // Phrases of the instance manager.
 const (
-	// LacksLog is in the refusal of a copy with Msg 1412. The operator drops and reseeds such a copy of a returning replica.
+	// LacksLog is in the refusal of a copy with Msg 1412. The operator drops and reseeds such a copy of a
+	// returning replica.
 	LacksLog = "lacks transaction log that was backed up"
 	// NotLinked precedes the error of a statement that is repeated. The operator counts the wait as attempts.
 	NotLinked = "waiting for a connection to the primary: "
@@ -20,11 +21,13 @@ const (
 	TooOldForTask = "is too old for the task"
 	// OwnLoginFailed begins the problem of an instance manager that cannot log in. The operator makes it a reason.
 	OwnLoginFailed = "ManagerLoginFailed: "
-	// Exited follows "sqlservr " in the last error if the server ended by itself. The operator then shows the server's log.
+	// Exited follows "sqlservr " in the last error if the server ended by itself. The operator then shows
+	// the server's log.
 	Exited = "exited"
 	// OtherName is in the remedy for a database that exists. The plugin adds its flag.
 	OtherName = "another name"
-	// Restoring and Downloading begin the step of a restore that works on a backup file. The plugin prints fewer of them.
+	// Restoring and Downloading begin the step of a restore that works on a backup file. The plugin
+	// prints fewer of them.
 	Restoring, Downloading = "restoring ", "downloading "
 )
 
@@ -46,7 +49,8 @@ const (
 	FellBehind = " fell more than "
 	// EndedByOperator is in the cause of a handover if the operator has deleted the pod. That is no eviction.
 	EndedByOperator = "the operator replaces it"
-	// NotReplaced is in a block that says why a primary that cannot commit keeps its role. status shows it beside the refusals.
+	// NotReplaced is in a block that says why a primary that cannot commit keeps its role. status shows
+	// it beside the refusals.
 	NotReplaced = "it is not replaced"
 	// AutomaticFailoverOff is the failoverRefusal of a replica that only a person may promote.
 	AutomaticFailoverOff = "automatic failover is off"

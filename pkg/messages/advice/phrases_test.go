@@ -33,7 +33,10 @@ func TestPhrases_KeepTheirWording(t *testing.T) {
 		{ReinitOfVolume, "reinit of volume "},
 		{UnderWay, "under way: "},
 		{PodTerminating("a-0"), "the pod of a-0 is terminating"},
-		{OrTo(For("prod", "a").ForceFailover("a-1"), "a-2"), "kubectl mssql failover a -n prod --to a-1 --allow-data-loss=unlimited, or --to a-2"},
+		{
+			OrTo(For("prod", "a").ForceFailover("a-1"), "a-2"),
+			"kubectl mssql failover a -n prod --to a-1 --allow-data-loss=unlimited, or --to a-2",
+		},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("got %q, want %q", c[0], c[1])
@@ -44,10 +47,13 @@ func TestPhrases_KeepTheirWording(t *testing.T) {
 func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 	t.Parallel()
 	for _, s := range []Server{For("prod", "a"), For("", "a")} {
-		if got := ForceTargets(OrTo(s.ForceFailover("a-1"), "a-2 when it is back")); !slices.Equal(got, []string{"a-1", "a-2"}) {
+		if got := ForceTargets(OrTo(
+			s.ForceFailover("a-1"), "a-2 when it is back",
+		)); !slices.Equal(got, []string{"a-1", "a-2"}) {
 			t.Errorf("%+v: targets %q", s, got)
 		}
-		if text, args := CutHint("full; " + Hint + s.Resize("storage", "2Gi")); text != "full" || args != "resize a --storage 2Gi" {
+		if text, args := CutHint("full; " + Hint + s.Resize("storage", "2Gi")); text != "full" ||
+			args != "resize a --storage 2Gi" {
 			t.Errorf("%+v: text %q, arguments %q", s, text, args)
 		}
 		if got := BeforeAddDatabase("It is large. To go on: " + s.AddDatabase("shop")); got != "It is large" {
@@ -58,7 +64,11 @@ func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 
 func TestCommand_NeverNamesAServerWithoutANamespace(t *testing.T) {
 	t.Parallel()
-	for s, want := range map[Server]string{For("prod", "a"): "a a-1 -n prod", For("", "a"): "a a-1 -n NAMESPACE", {}: "NAME a-1"} {
+	for s, want := range map[Server]string{
+		For("prod", "a"): "a a-1 -n prod",
+		For("", "a"):     "a a-1 -n NAMESPACE",
+		{}:               "NAME a-1",
+	} {
 		if got := s.Reinit("a-1"); got != "kubectl mssql reinit "+want {
 			t.Errorf("%+v: %s", s, got)
 		}

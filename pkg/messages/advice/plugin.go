@@ -1,5 +1,5 @@
-// Package advice builds the commands that the operator and the instance manager suggest, and holds the phrases that code
-// finds in messages. It uses only the standard library, so pure packages may import it.
+// Package advice builds the commands that the operator and the instance manager suggest, and holds the phrases that
+// code finds in messages. It uses only the standard library, so pure packages may import it.
 // The plugin builds its own commands with cmdline.Program, which knows the flags of the call.
 package advice
 
@@ -98,7 +98,8 @@ func (s Server) Failover() string { return s.command("failover") }
 // FailoverTo switches over to a replica.
 func (s Server) FailoverTo(replica string) string { return s.command("failover", "--to", replica) }
 
-// ForceFailover promotes a replica, whatever is lost. The namespace comes first, because [ForceTargets] reads on after the flags.
+// ForceFailover promotes a replica, whatever is lost. The namespace comes first, because [ForceTargets]
+// reads on after the flags.
 func (s Server) ForceFailover(replica string) string {
 	return s.Failover() + " --to " + replica + " --allow-data-loss=unlimited"
 }

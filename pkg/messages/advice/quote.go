@@ -18,7 +18,8 @@ func quoteUnless(text, marks string) string {
 		return text
 	}
 
-	// Between plain quotes, a line break could pass for another line of output, and an escaped one would be another name.
+	// Between plain quotes, a line break could pass for another line of output, and an escaped one would
+	// be another name.
 	if strings.ContainsFunc(text, unicode.IsControl) {
 		return quoteWithEscapes(text)
 	}

@@ -49,7 +49,23 @@ func (e Entry) Area() Area { return Area(e.Code[len("MSSQL")] - '0') }
 
 // All lists every entry by code.
 func All() []Entry {
-	all := slices.Concat(calm(), environment(), failover(), replicas(), logins(), databases(), backups(), restores(), imports(), initScripts(), recovery(), disks(), checks(), rules(), plugin())
+	all := slices.Concat(
+		calm(),
+		environment(),
+		failover(),
+		replicas(),
+		logins(),
+		databases(),
+		backups(),
+		restores(),
+		imports(),
+		initScripts(),
+		recovery(),
+		disks(),
+		checks(),
+		rules(),
+		plugin(),
+	)
 	all = append(all, summary()...)
 	all = append(all, pods()...)
 	all = append(all, versions()...)
@@ -80,7 +96,9 @@ func Find(what string) (Entry, bool) {
 	what = strings.TrimSpace(what)
 	all := catalog()
 	for _, e := range all {
-		if strings.EqualFold(e.Code, what) || strings.EqualFold(e.Name, what) || strings.TrimPrefix(e.Code, "MSSQL") == what {
+		if strings.EqualFold(e.Code, what) ||
+			strings.EqualFold(e.Name, what) ||
+			strings.TrimPrefix(e.Code, "MSSQL") == what {
 			return e, true
 		}
 	}

@@ -30,7 +30,8 @@ func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 		codes[e.Code], names[strings.ToLower(e.Name)] = e.Name, e.Code
 		title := strings.ToLower(joined(e.Title))
 		if other, ok := titles[title]; ok || title == "" || strings.HasSuffix(title, ".") || len(e.Title) > 50 {
-			t.Errorf("%s %s has the title %q: it needs a short one of its own, without a period (%s)", e.Code, e.Name, e.Title, other)
+			t.Errorf("%s %s has the title %q: it needs a short one of its own, without a period (%s)",
+				e.Code, e.Name, e.Title, other)
 		}
 		titles[title] = e.Code
 		if len(e.Do) == 0 || !strings.HasSuffix(e.Summary, ".") {
@@ -66,7 +67,9 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 
 func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 	t.Parallel()
-	for _, what := range []string{"MSSQL2001", "mssql2001", "2001", "NoSafeCandidate", "nosafecandidate", " MSSQL2001 "} {
+	for _, what := range []string{
+		"MSSQL2001", "mssql2001", "2001", "NoSafeCandidate", "nosafecandidate", " MSSQL2001 ",
+	} {
 		if e, ok := Find(what); !ok || e.Name != "NoSafeCandidate" {
 			t.Errorf("%q: got %v", what, e)
 		}
@@ -85,8 +88,10 @@ func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 func TestFind_TakesTitles(t *testing.T) {
 	t.Parallel()
 	for what, want := range map[string]string{
-		"Secondaries not detached": "PromiseMissing", "secondariesnotdetached": "PromiseMissing", "Log truncation blocked": "LogHeld",
-		"NoLeader": "NobodyLeads", // what a better name would be
+		"Secondaries not detached": "PromiseMissing",
+		"secondariesnotdetached":   "PromiseMissing",
+		"Log truncation blocked":   "LogHeld",
+		"NoLeader":                 "NobodyLeads", // what a better name would be
 	} {
 		if e, ok := Find(what); !ok || e.Name != want {
 			t.Errorf("%q: got %v, want %s", what, e, want)

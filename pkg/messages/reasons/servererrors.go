@@ -7,10 +7,12 @@ import (
 )
 
 // serverErrorForm matches a number alone, and the ways in which tools, the error log and Microsoft's pages print one.
-var serverErrorForm = regexp.MustCompile(`(?i)^\s*(?:(\d{1,9})\s*$|(?:msg|error(?: number| code)?|mssqlserver|\[?failed sql)[\s:_(]*(\d{1,9})(?:[\s,:.)]|$))`)
+var serverErrorForm = regexp.MustCompile(
+	`(?i)^\s*(?:(\d{1,9})\s*$|(?:msg|error(?: number| code)?|mssqlserver|\[?failed sql)[\s:_(]*(\d{1,9})(?:[\s,:.)]|$))`,
+)
 
-// ServerErrorNumber reads the number from "976", "Msg 976", "Msg 976, Level 14, State 1" or "Error: 976", and from Flyway's
-// "Error Code : 976" and Liquibase's "[Failed SQL: (976) …".
+// ServerErrorNumber reads the number from "976", "Msg 976", "Msg 976, Level 14, State 1" or "Error: 976", and from
+// Flyway's "Error Code : 976" and Liquibase's "[Failed SQL: (976) …".
 func ServerErrorNumber(text string) (int, bool) {
 	m := serverErrorForm.FindStringSubmatch(text)
 	if m == nil {
@@ -20,8 +22,8 @@ func ServerErrorNumber(text string) (int, bool) {
 	return n, err == nil
 }
 
-// ServerError returns the entry for an error number of SQL Server. These entries are not among [All]: their numbers are Microsoft's,
-// and some equal the digits of a code.
+// ServerError returns the entry for an error number of SQL Server. These entries are not among [All]: their numbers are
+// Microsoft's, and some equal the digits of a code.
 func ServerError(number int) (Entry, bool) {
 	all := ServerErrors()
 	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Code == msg(number) }); i >= 0 {

@@ -5,31 +5,46 @@ func certificates() []Entry {
 	dates := "See all dates: kubectl mssql status NAME -v"
 	return []Entry{
 		{
-			Code: "MSSQL3170", Name: "CertificateExpires", Title: "A certificate expires within 30 days",
-			Summary: "The message names the certificate that expires first. Open connections stay after that day, but new ones fail: of clients for a TDS certificate or a CA, of replicas for an endpoint certificate, and of the operator for an instance manager's. The operator renews its own certificates earlier, unless the resource is paused.",
-			Look:    []string{dates},
+			Code:  "MSSQL3170",
+			Name:  "CertificateExpires",
+			Title: "A certificate expires within 30 days",
+			Summary: "The message names the certificate that expires first. Open connections stay after that day, " +
+				"but new ones fail: of clients for a TDS certificate or a CA, of replicas for an endpoint " +
+				"certificate, and of the operator for an instance manager's. " +
+				"The operator renews its own certificates earlier, unless the resource is paused.",
+			Look: []string{dates},
 			Do: []string{
-				"TDS: SQL Server reads a renewed certificate when it starts, and the operator restarts it 7 days before the expiry. To choose the time: kubectl mssql restart NAME",
+				"TDS: SQL Server reads a renewed certificate when it starts, and the operator restarts it 7 days " +
+					"before the expiry. To choose the time: kubectl mssql restart NAME",
 				"A certificate of your own: put a renewed one into the Secret in spec.tls.secretName.",
 				"Endpoint: bring back the replica that the rotation is waiting for.",
-				"PreviousCA: give clients the ca.crt in ConfigMap NAME-ca. Then end the warning: kubectl annotate secret NAME-ca kubectl-mssql.io/previous-expiry-",
+				"PreviousCA: give clients the ca.crt in ConfigMap NAME-ca. Then end the warning: " +
+					"kubectl annotate secret NAME-ca kubectl-mssql.io/previous-expiry-",
 				"If the resource is paused: kubectl mssql resume NAME",
 			},
 		},
 		{
-			Code: "MSSQL3171", Name: "CertificateRotationFailed", Title: "An endpoint certificate was not replaced",
-			Summary: "SQL Server refused a statement, or a replica did not connect with the new certificate and uses the old one again. No data is at risk. The operator tries again every hour.",
-			Look:    []string{dates, "Look for failed handshakes: kubectl mssql logs NAME"},
+			Code:  "MSSQL3171",
+			Name:  "CertificateRotationFailed",
+			Title: "An endpoint certificate was not replaced",
+			Summary: "SQL Server refused a statement, or a replica did not connect with the new certificate and uses " +
+				"the old one again. No data is at risk. The operator tries again every hour.",
+			Look: []string{dates, "Look for failed handshakes: kubectl mssql logs NAME"},
 			Do: []string{
-				"Correct what the message names. A node whose clock is more than a day behind rejects a new certificate.",
+				"Correct what the message names. A node whose clock is more than a day behind rejects a " +
+					"new certificate.",
 				"To try again at once: kubectl mssql rotate certificates NAME",
 			},
 		},
 		{
-			Code: "MSSQL3172", Name: "RotatingCertificates", Title: "Certificates are being rotated",
-			Summary: "The operator replaces the certificates of the mirroring endpoints, one replica at a time. It continues only while every replica follows the primary, or when a certificate has less than 7 days left.",
-			Look:    []string{"kubectl mssql status NAME"},
-			Do:      []string{"Wait, or bring back the replica that the message names."},
+			Code:  "MSSQL3172",
+			Name:  "RotatingCertificates",
+			Title: "Certificates are being rotated",
+			Summary: "The operator replaces the certificates of the mirroring endpoints, one replica at a time. " +
+				"It continues only while every replica follows the primary, or when a certificate has less " +
+				"than 7 days left.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do:   []string{"Wait, or bring back the replica that the message names."},
 		},
 	}
 }

@@ -4,238 +4,402 @@ package reasons
 func checks() []Entry {
 	return []Entry{
 		{
-			Code: "MSSQL5001", Name: "APIServerUnreachable", Title: "API server not reachable",
-			Summary: "The API server of the kubeconfig does not respond, or rejects your credentials. Nothing could be checked.",
-			Look:    []string{"kubectl cluster-info"},
-			Do:      []string{"Check the server, --context and --kubeconfig with: kubectl cluster-info"},
+			Code:  "MSSQL5001",
+			Name:  "APIServerUnreachable",
+			Title: "API server not reachable",
+			Summary: "The API server of the kubeconfig does not respond, or rejects your credentials. " +
+				"Nothing could be checked.",
+			Look: []string{"kubectl cluster-info"},
+			Do:   []string{"Check the server, --context and --kubeconfig with: kubectl cluster-info"},
 		},
 		{
-			Code: "MSSQL5002", Name: "KubernetesTooOld", Title: "Kubernetes too old", Summary: "The CRDs use validation rules that this version of Kubernetes does not support.",
-			Look: nil,
-			Do:   []string{"Upgrade the cluster to the version in the message, or newer."},
-		},
-		{
-			Code: "MSSQL5003", Name: "LocalClockOff", Title: "Local clock wrong",
-			Summary: "This machine's clock differs from the API server's clock. Ages on the plugin's screens are wrong by the difference, and client certificates may seem not valid yet. The operator does not depend on this clock.",
+			Code:    "MSSQL5002",
+			Name:    "KubernetesTooOld",
+			Title:   "Kubernetes too old",
+			Summary: "The CRDs use validation rules that this version of Kubernetes does not support.",
 			Look:    nil,
-			Do:      []string{"Synchronize this machine's clock with NTP."},
+			Do:      []string{"Upgrade the cluster to the version in the message, or newer."},
 		},
 		{
-			Code: "MSSQL5004", Name: "NodeClockOff", Title: "Node clock wrong",
-			Summary: "A node's clock differs from the API server's clock. New certificates may seem not valid yet on that node, and its log times are wrong. Failover is not affected: the operator never compares the clocks of two machines.",
-			Look:    []string{"kubectl mssql check --pre"},
-			Do:      []string{"Synchronize the node's clock with NTP."},
+			Code:  "MSSQL5003",
+			Name:  "LocalClockOff",
+			Title: "Local clock wrong",
+			Summary: "This machine's clock differs from the API server's clock. " +
+				"Ages on the plugin's screens are wrong by the difference, and client certificates may seem not " +
+				"valid yet. The operator does not depend on this clock.",
+			Look: nil,
+			Do:   []string{"Synchronize this machine's clock with NTP."},
 		},
 		{
-			Code: "MSSQL5005", Name: "NoNodeForSQLServer", Title: "No node for SQL Server",
+			Code:  "MSSQL5004",
+			Name:  "NodeClockOff",
+			Title: "Node clock wrong",
+			Summary: "A node's clock differs from the API server's clock. " +
+				"New certificates may seem not valid yet on that node, and its log times are wrong. " +
+				"Failover is not affected: the operator never compares the clocks of two machines.",
+			Look: []string{"kubectl mssql check --pre"},
+			Do:   []string{"Synchronize the node's clock with NTP."},
+		},
+		{
+			Code:    "MSSQL5005",
+			Name:    "NoNodeForSQLServer",
+			Title:   "No node for SQL Server",
 			Summary: "SQL Server runs on amd64 only, and the cluster has no amd64 node that is ready and schedulable.",
 			Look:    nil,
 			Do:      []string{"Add an amd64 node."},
 		},
 		{
-			Code: "MSSQL5006", Name: "TooLittleMemory", Title: "Too little memory", Summary: "SQL Server needs at least 2000 MB of memory, and no amd64 node has that much allocatable memory.",
-			Look: nil,
-			Do:   []string{"Add a node with at least 2 GiB of allocatable memory for each server."},
-		},
-		{
-			Code: "MSSQL5007", Name: "NoStorageClass", Title: "No default StorageClass",
-			Summary: "The cluster has no default StorageClass. Without one, every group must name a StorageClass, or its volumes stay Pending.",
-			Look:    []string{"kubectl get storageclass"},
-			Do:      []string{"Make a StorageClass the default, or name one when you create a group: kubectl mssql create ag NAME --storage-class CLASS --accept-eula"},
-		},
-		{
-			Code: "MSSQL5008", Name: "ClassCannotExpand", Title: "StorageClass without expansion",
-			Summary: "The StorageClass does not allow volume expansion, so `resize --storage` is refused for servers with such volumes.",
+			Code:    "MSSQL5006",
+			Name:    "TooLittleMemory",
+			Title:   "Too little memory",
+			Summary: "SQL Server needs at least 2000 MB of memory, and no amd64 node has that much allocatable memory.",
 			Look:    nil,
-			Do:      []string{"Use a StorageClass with allowVolumeExpansion: true."},
+			Do:      []string{"Add a node with at least 2 GiB of allocatable memory for each server."},
 		},
 		{
-			Code: "MSSQL5009", Name: "PermissionMissing", Title: "Permission missing", Summary: "You do not have a permission that the command needs. The message names the verb and the resource.",
+			Code:  "MSSQL5007",
+			Name:  "NoStorageClass",
+			Title: "No default StorageClass",
+			Summary: "The cluster has no default StorageClass. Without one, every group must name a StorageClass, " +
+				"or its volumes stay Pending.",
+			Look: []string{"kubectl get storageclass"},
+			Do: []string{
+				"Make a StorageClass the default, or name one when you create a group: " +
+					"kubectl mssql create ag NAME --storage-class CLASS --accept-eula",
+			},
+		},
+		{
+			Code:  "MSSQL5008",
+			Name:  "ClassCannotExpand",
+			Title: "StorageClass without expansion",
+			Summary: "The StorageClass does not allow volume expansion, so `resize --storage` is refused for servers " +
+				"with such volumes.",
+			Look: nil,
+			Do:   []string{"Use a StorageClass with allowVolumeExpansion: true."},
+		},
+		{
+			Code:  "MSSQL5009",
+			Name:  "PermissionMissing",
+			Title: "Permission missing",
+			Summary: "You do not have a permission that the command needs. " +
+				"The message names the verb and the resource.",
 			Look: []string{"kubectl auth can-i VERB RESOURCE -n NAMESPACE"},
 			Do:   []string{"Ask a cluster administrator for the permission, or to run the command."},
 		},
 		{
-			Code: "MSSQL5010", Name: "ManagedByAnotherTool", Title: "Managed by another tool",
-			Summary: "Helm, OLM, Argo CD or Flux manages the operator, and would undo the changes of `install` and `upgrade`.",
+			Code:  "MSSQL5010",
+			Name:  "ManagedByAnotherTool",
+			Title: "Managed by another tool",
+			Summary: "Helm, OLM, Argo CD or Flux manages the operator, and would undo the changes of `install` " +
+				"and `upgrade`.",
+			Look: nil,
+			Do:   []string{"Change the operator's version with that tool. The message says how."},
+		},
+		{
+			Code:    "MSSQL5011",
+			Name:    "DefinitionConflict",
+			Title:   "CRD conflict",
+			Summary: "Another tool manages the CRDs, or they have versions that this plugin does not know.",
 			Look:    nil,
-			Do:      []string{"Change the operator's version with that tool. The message says how."},
+			Do:      []string{"Use the newer version of the plugin, or the tool that manages the CRDs."},
 		},
 		{
-			Code: "MSSQL5011", Name: "DefinitionConflict", Title: "CRD conflict", Summary: "Another tool manages the CRDs, or they have versions that this plugin does not know.",
+			Code:  "MSSQL5012",
+			Name:  "OtherOperator",
+			Title: "Two operators for a namespace",
+			Summary: "Another operator watches the same namespaces. Both change the same pods and undo each other's " +
+				"changes. The data stays safe.",
 			Look: nil,
-			Do:   []string{"Use the newer version of the plugin, or the tool that manages the CRDs."},
+			Do:   []string{"Uninstall one of the operators, or give them different --watch-namespaces."},
 		},
 		{
-			Code: "MSSQL5012", Name: "OtherOperator", Title: "Two operators for a namespace",
-			Summary: "Another operator watches the same namespaces. Both change the same pods and undo each other's changes. The data stays safe.",
+			Code:    "MSSQL5013",
+			Name:    "NamespaceMissing",
+			Title:   "Namespace missing",
+			Summary: "The namespace does not exist or is being deleted, so nothing can be created in it.",
 			Look:    nil,
-			Do:      []string{"Uninstall one of the operators, or give them different --watch-namespaces."},
+			Do:      []string{"Create the namespace. If it is being deleted, wait until it is gone."},
 		},
 		{
-			Code: "MSSQL5013", Name: "NamespaceMissing", Title: "Namespace missing", Summary: "The namespace does not exist or is being deleted, so nothing can be created in it.",
-			Look: nil,
-			Do:   []string{"Create the namespace. If it is being deleted, wait until it is gone."},
+			Code:  "MSSQL5014",
+			Name:  "OpenShift",
+			Title: "OpenShift permissions missing",
+			Summary: "Up to release 0.2.0, the pods of the operator and of SQL Server set their own user ID, " +
+				"which OpenShift rejects. Upgrade the operator; until then, their namespaces must be allowed to use " +
+				"the security context constraints nonroot-v2.",
+			Look: []string{"oc adm policy who-can use scc nonroot-v2"},
+			Do: []string{
+				"Ask an administrator to run the command in the message, for the operator's namespace and each " +
+					"namespace with groups. The pods need no privileged constraints.",
+			},
 		},
 		{
-			Code: "MSSQL5014", Name: "OpenShift", Title: "OpenShift permissions missing",
-			Summary: "Up to release 0.2.0, the pods of the operator and of SQL Server set their own user ID, which OpenShift rejects. Upgrade the operator; until then, their namespaces must be allowed to use the security context constraints nonroot-v2.",
-			Look:    []string{"oc adm policy who-can use scc nonroot-v2"},
-			Do:      []string{"Ask an administrator to run the command in the message, for the operator's namespace and each namespace with groups. The pods need no privileged constraints."},
+			Code:    "MSSQL5099",
+			Name:    "NotSeen",
+			Title:   "Check skipped",
+			Summary: "A check could not run, so its result is unknown. The message says what was denied.",
+			Look:    nil,
+			Do:      []string{"Ask for the permission in the message, or check it yourself."},
 		},
 		{
-			Code: "MSSQL5099", Name: "NotSeen", Title: "Check skipped", Summary: "A check could not run, so its result is unknown. The message says what was denied.",
-			Look: nil,
-			Do:   []string{"Ask for the permission in the message, or check it yourself."},
+			Code:    "MSSQL5101",
+			Name:    "OperatorNotInstalled",
+			Title:   "Operator not installed",
+			Summary: "The cluster has no Deployment of the operator.",
+			Look:    nil,
+			Do: []string{
+				"Run `make deploy REGISTRY=YOUR-REGISTRY` in a checkout.",
+				"Or, with an image of the operator: kubectl mssql install --image IMAGE",
+			},
 		},
 		{
-			Code: "MSSQL5101", Name: "OperatorNotInstalled", Title: "Operator not installed", Summary: "The cluster has no Deployment of the operator.",
-			Look: nil,
-			Do:   []string{"Run `make deploy REGISTRY=YOUR-REGISTRY` in a checkout.", "Or, with an image of the operator: kubectl mssql install --image IMAGE"},
+			Code:  "MSSQL5102",
+			Name:  "VersionSkew",
+			Title: "Plugin and operator versions differ",
+			Summary: "The plugin and the operator may be one minor version apart. " +
+				"Beyond that, requests may be refused, and values may be missing on the screen.",
+			Look: []string{"kubectl mssql version"},
+			Do: []string{
+				"If the plugin is older, install the plugin of the operator's version.",
+				"If the operator is older: kubectl mssql upgrade",
+			},
 		},
 		{
-			Code: "MSSQL5102", Name: "VersionSkew", Title: "Plugin and operator versions differ",
-			Summary: "The plugin and the operator may be one minor version apart. Beyond that, requests may be refused, and values may be missing on the screen.",
-			Look:    []string{"kubectl mssql version"},
-			Do:      []string{"If the plugin is older, install the plugin of the operator's version.", "If the operator is older: kubectl mssql upgrade"},
-		},
-		{
-			Code: "MSSQL5103", Name: "DefinitionMissing", Title: "CRD missing", Summary: "The API server does not serve availability groups or instances, because a CRD is missing or not established.",
+			Code:  "MSSQL5103",
+			Name:  "DefinitionMissing",
+			Title: "CRD missing",
+			Summary: "The API server does not serve availability groups or instances, because a CRD is missing or " +
+				"not established.",
 			Look: []string{"kubectl describe crd sqlserveravailabilitygroups.kubectl-mssql.io"},
-			Do:   []string{"If the operator is installed, apply the CRDs again: kubectl mssql upgrade", "Otherwise see: kubectl mssql explain OperatorNotInstalled"},
+			Do: []string{
+				"If the operator is installed, apply the CRDs again: kubectl mssql upgrade",
+				"Otherwise see: kubectl mssql explain OperatorNotInstalled",
+			},
 		},
 		{
-			Code: "MSSQL5104", Name: "StoredVersionLost", Title: "Stored version not defined",
-			Summary: "Objects are stored in a version that the CRD does not define (status.storedVersions). The next upgrade would lose them.",
+			Code:  "MSSQL5104",
+			Name:  "StoredVersionLost",
+			Title: "Stored version not defined",
+			Summary: "Objects are stored in a version that the CRD does not define (status.storedVersions). " +
+				"The next upgrade would lose them.",
+			Look: nil,
+			Do:   []string{"Rewrite all objects, then remove the version from status.storedVersions."},
+		},
+		{
+			Code:  "MSSQL5105",
+			Name:  "PodsNotReady",
+			Title: "Operator not ready",
+			Summary: "No controller of the operator is ready, so there is no automatic failover, " +
+				"and changes of a spec have no effect. The servers keep running.",
+			Look: []string{"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql"},
+			Do:   []string{"Fix the cause in the message. For details: kubectl -n NAMESPACE describe pods"},
+		},
+		{
+			Code:    "MSSQL5106",
+			Name:    "NobodyLeads",
+			Title:   "No leader",
+			Summary: "No controller is the leader: the leader Lease is missing, or no controller has renewed it.",
 			Look:    nil,
-			Do:      []string{"Rewrite all objects, then remove the version from status.storedVersions."},
+			Do:      []string{"Collect the controllers' logs: kubectl mssql report NAME"},
 		},
 		{
-			Code: "MSSQL5105", Name: "PodsNotReady", Title: "Operator not ready",
-			Summary: "No controller of the operator is ready, so there is no automatic failover, and changes of a spec have no effect. The servers keep running.",
-			Look:    []string{"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql"},
-			Do:      []string{"Fix the cause in the message. For details: kubectl -n NAMESPACE describe pods"},
-		},
-		{
-			Code: "MSSQL5106", Name: "NobodyLeads", Title: "No leader", Summary: "No controller is the leader: the leader Lease is missing, or no controller has renewed it.",
+			Code:  "MSSQL5107",
+			Name:  "OperatorRoleIncomplete",
+			Title: "Operator permissions missing",
+			Summary: "The operator's role lacks permissions that this version needs, " +
+				"so some of its requests are denied.",
 			Look: nil,
-			Do:   []string{"Collect the controllers' logs: kubectl mssql report NAME"},
+			Do:   []string{"Run `kubectl mssql upgrade` as a cluster administrator."},
 		},
 		{
-			Code: "MSSQL5107", Name: "OperatorRoleIncomplete", Title: "Operator permissions missing",
-			Summary: "The operator's role lacks permissions that this version needs, so some of its requests are denied.",
+			Code:    "MSSQL5108",
+			Name:    "SettingsUnknown",
+			Title:   "Installation options unknown",
+			Summary: "The installation has no record of its options, so `upgrade` cannot repeat them.",
 			Look:    nil,
-			Do:      []string{"Run `kubectl mssql upgrade` as a cluster administrator."},
+			Do:      []string{"Run `kubectl mssql upgrade` once with the same flags as before."},
 		},
 		{
-			Code: "MSSQL5108", Name: "SettingsUnknown", Title: "Installation options unknown", Summary: "The installation has no record of its options, so `upgrade` cannot repeat them.",
-			Look: nil,
-			Do:   []string{"Run `kubectl mssql upgrade` once with the same flags as before."},
+			Code:    "MSSQL5109",
+			Name:    "DeprecatedAPIVersion",
+			Title:   "Deprecated API version",
+			Summary: "A client writes objects in an API version that will be removed.",
+			Look:    nil,
+			Do:      []string{"Change the apiVersion in your manifests and pipelines. The message names the clients."},
 		},
 		{
-			Code: "MSSQL5109", Name: "DeprecatedAPIVersion", Title: "Deprecated API version", Summary: "A client writes objects in an API version that will be removed.",
-			Look: nil,
-			Do:   []string{"Change the apiVersion in your manifests and pipelines. The message names the clients."},
+			Code:  "MSSQL5110",
+			Name:  "DefinitionOutdated",
+			Title: "CRD out of date",
+			Summary: "A CRD is older than the operator, and the API server drops the fields that it does not know: " +
+				"settings in them have no effect, and the operator cannot store its own data in them. " +
+				"Servers and failover work as with the older version.",
+			Look: []string{
+				"kubectl mssql version",
+				"kubectl get crd sqlserveravailabilitygroups.kubectl-mssql.io --show-managed-fields -o yaml",
+			},
+			Do: []string{
+				"Run `kubectl mssql upgrade`, or upgrade the installation that owns the CRDs, " +
+					"such as the Helm release without `crds: false`.",
+			},
 		},
 		{
-			Code: "MSSQL5110", Name: "DefinitionOutdated", Title: "CRD out of date",
-			Summary: "A CRD is older than the operator, and the API server drops the fields that it does not know: settings in them have no effect, and the operator cannot store its own data in them. Servers and failover work as with the older version.",
-			Look:    []string{"kubectl mssql version", "kubectl get crd sqlserveravailabilitygroups.kubectl-mssql.io --show-managed-fields -o yaml"},
-			Do:      []string{"Run `kubectl mssql upgrade`, or upgrade the installation that owns the CRDs, such as the Helm release without `crds: false`."},
+			Code:    "MSSQL5201",
+			Name:    "NotWell",
+			Title:   "Unhealthy",
+			Summary: "The operator reports a problem with a group or an instance. The message quotes it.",
+			Look:    nil,
+			Do:      []string{"See the causes and the next commands: kubectl mssql status NAME"},
 		},
 		{
-			Code: "MSSQL5201", Name: "NotWell", Title: "Unhealthy", Summary: "The operator reports a problem with a group or an instance. The message quotes it.",
-			Look: nil,
-			Do:   []string{"See the causes and the next commands: kubectl mssql status NAME"},
-		},
-		{
-			Code: "MSSQL5202", Name: "NoTakeOver", Title: "No failover candidate", Summary: "No replica can take over. If the primary is lost now, writes stop until a replica is back or a person acts.",
+			Code:  "MSSQL5202",
+			Name:  "NoTakeOver",
+			Title: "No failover candidate",
+			Summary: "No replica can take over. If the primary is lost now, writes stop until a replica is back or " +
+				"a person acts.",
 			Look: nil,
 			Do:   []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"},
 		},
 		{
-			Code: "MSSQL5203", Name: "LeaseMissing", Title: "Primary Lease missing",
-			Summary: "The Lease that records the primary is missing or unreadable. Without it the primary stops accepting writes. The operator recreates it for the replica that reports PRIMARY.",
-			Look:    []string{"kubectl get lease NAME-primary -o yaml"},
-			Do:      []string{"If the Lease does not come back, see the operator's log: kubectl mssql logs NAME --level error"},
+			Code:  "MSSQL5203",
+			Name:  "LeaseMissing",
+			Title: "Primary Lease missing",
+			Summary: "The Lease that records the primary is missing or unreadable. " +
+				"Without it the primary stops accepting writes. The operator recreates it for the replica that " +
+				"reports PRIMARY.",
+			Look: []string{"kubectl get lease NAME-primary -o yaml"},
+			Do: []string{
+				"If the Lease does not come back, see the operator's log: kubectl mssql logs NAME --level error",
+			},
 		},
 		{
-			Code: "MSSQL5204", Name: "LeaseNotRenewed", Title: "Primary Lease not renewed", Summary: "The primary does not renew its Lease: its instance manager cannot reach the API server, or the primary is down.",
+			Code:  "MSSQL5204",
+			Name:  "LeaseNotRenewed",
+			Title: "Primary Lease not renewed",
+			Summary: "The primary does not renew its Lease: its instance manager cannot reach the API server, " +
+				"or the primary is down.",
 			Look: nil,
 			Do:   []string{"See which of the two it is: kubectl mssql status NAME"},
 		},
 		{
-			Code: "MSSQL5205", Name: "NoWriteLease", Title: "No write lease",
-			Summary: "The group has no working write lease (Msg 47116). If the primary does not respond, the operator cannot wait until it stops writing; it must confirm that the server stopped.",
-			Look:    nil,
+			Code:  "MSSQL5205",
+			Name:  "NoWriteLease",
+			Title: "No write lease",
+			Summary: "The group has no working write lease (Msg 47116). If the primary does not respond, " +
+				"the operator cannot wait until it stops writing; it must confirm that the server stopped.",
+			Look: nil,
 			Do: []string{
-				"If the primary's node is powered off: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+				"If the primary's node is powered off: " +
+					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
 				"For the long term, create a new group on a newer SQL Server and move the data.",
 			},
 		},
 		{
-			Code: "MSSQL5206", Name: "CertificateEnds", Title: "Certificate expires soon",
-			Summary: "The operator renews certificates in the last third of their life. This one is closer to its end and has not been renewed.",
-			Look:    nil,
+			Code:  "MSSQL5206",
+			Name:  "CertificateEnds",
+			Title: "Certificate expires soon",
+			Summary: "The operator renews certificates in the last third of their life. " +
+				"This one is closer to its end and has not been renewed.",
+			Look: nil,
 			Do: []string{
 				"See the operator's log: kubectl mssql logs NAME --level error",
 				"A server uses a new certificate for client connections after a restart: kubectl mssql restart NAME",
 			},
 		},
 		{
-			Code: "MSSQL5207", Name: "VolumeNotInOrder", Title: "Volume unhealthy", Summary: "A data volume is not bound, or cannot grow.",
-			Look: nil,
-			Do:   []string{"See the cause in the events of the PVC: kubectl describe pvc data-REPLICA"},
+			Code:    "MSSQL5207",
+			Name:    "VolumeNotInOrder",
+			Title:   "Volume unhealthy",
+			Summary: "A data volume is not bound, or cannot grow.",
+			Look:    nil,
+			Do:      []string{"See the cause in the events of the PVC: kubectl describe pvc data-REPLICA"},
 		},
 		{
-			Code: "MSSQL5208", Name: "BudgetMissing", Title: "Evictions not limited", Summary: "The group has no PodDisruptionBudget, so a drain may evict several replicas at once.",
-			Look: nil,
-			Do:   []string{"The operator creates the budget. If it does not, see its log: kubectl mssql logs NAME --level error"},
+			Code:    "MSSQL5208",
+			Name:    "BudgetMissing",
+			Title:   "Evictions not limited",
+			Summary: "The group has no PodDisruptionBudget, so a drain may evict several replicas at once.",
+			Look:    nil,
+			Do: []string{
+				"The operator creates the budget. If it does not, see its log: kubectl mssql logs NAME --level error",
+			},
 		},
 		{
-			Code: "MSSQL5209", Name: "ReplicasShareNode", Title: "Replicas share a node", Summary: "Several replicas run on one node. If that node is lost, so are they, and perhaps the quorum.",
-			Look: []string{"kubectl get pods -o wide"},
+			Code:    "MSSQL5209",
+			Name:    "ReplicasShareNode",
+			Title:   "Replicas share a node",
+			Summary: "Several replicas run on one node. If that node is lost, so are they, and perhaps the quorum.",
+			Look:    []string{"kubectl get pods -o wide"},
 			Do: []string{
 				"If a node is free, status names the replica that can move there: kubectl mssql restart NAME REPLICA",
-				"Add nodes, or remove what keeps the scheduler from spreading the pods: affinity, a node selector, or the zones of the volumes.",
+				"Add nodes, or remove what keeps the scheduler from spreading the pods: affinity, a node selector, " +
+					"or the zones of the volumes.",
 			},
 		},
 		{
-			Code: "MSSQL5210", Name: "RestoreSecretMissing", Title: "Secret for a restore missing",
-			Summary: "The certificate authority and the passwords exist only in Secrets, and one of them is missing. A restored volume cannot be used without it.",
-			Look:    nil,
-			Do:      []string{"Restore the Secret from a backup, and include the Secrets in the message in your backups."},
-		},
-		{
-			Code: "MSSQL5211", Name: "NamespaceNotWatched", Title: "Namespace not watched",
-			Summary: "No operator watches this namespace, so there is no automatic failover, and changes of a spec have no effect.",
-			Look:    nil,
-			Do:      []string{"Add the namespace to --watch-namespaces of an operator, or install an operator for it."},
-		},
-		{
-			Code: "MSSQL5212", Name: "EditionNotForProduction", Title: "Edition not for production",
-			Summary: "The Developer editions are licensed for development and testing only. Evaluation expires after 180 days. Standard, Web and Express cannot run the availability groups of this operator.",
-			Look:    nil,
-			Do: []string{
-				"For production, create a group with --edition Enterprise or --edition EnterpriseCore. A standalone instance can also have --edition Standard.",
-				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the new edition. The data stays on its volumes, and the servers are down in between.",
-			},
-		},
-		{
-			Code: "MSSQL5213", Name: "NoMemoryLimit", Title: "No memory limit",
-			Summary: "Without a limit, SQL Server can use 80 % of its node's memory, and its pod is among the first that the kubelet evicts.",
-			Look:    nil,
-			Do:      []string{"Set a limit: kubectl mssql resize NAME --memory SIZE", "On nodes that run nothing else, you can set memory.memorylimitmb in spec.mssqlConf instead."},
-		},
-		{
-			Code: "MSSQL5214", Name: "SingleReplica", Title: "Only one replica", Summary: "The group has one replica, so it cannot fail over when that server or its node is lost.",
+			Code:  "MSSQL5210",
+			Name:  "RestoreSecretMissing",
+			Title: "Secret for a restore missing",
+			Summary: "The certificate authority and the passwords exist only in Secrets, and one of them is missing. " +
+				"A restored volume cannot be used without it.",
 			Look: nil,
-			Do:   []string{"Add replicas: kubectl mssql scale NAME --replicas 3"},
+			Do: []string{
+				"Restore the Secret from a backup, and include the Secrets in the message in your backups.",
+			},
 		},
 		{
-			Code: "MSSQL5215", Name: "NoAlerts", Title: "Alerts not installed",
-			Summary: "The PrometheusRule with the operator's alerts does not exist. Unless you monitor the servers in another way, no alert tells you that writes are down or that a volume is filling.",
-			Look:    []string{"kubectl get prometheusrules -A"},
+			Code:  "MSSQL5211",
+			Name:  "NamespaceNotWatched",
+			Title: "Namespace not watched",
+			Summary: "No operator watches this namespace, so there is no automatic failover, " +
+				"and changes of a spec have no effect.",
+			Look: nil,
+			Do:   []string{"Add the namespace to --watch-namespaces of an operator, or install an operator for it."},
+		},
+		{
+			Code:  "MSSQL5212",
+			Name:  "EditionNotForProduction",
+			Title: "Edition not for production",
+			Summary: "The Developer editions are licensed for development and testing only. " +
+				"Evaluation expires after 180 days. Standard, Web and Express cannot run the availability groups of " +
+				"this operator.",
+			Look: nil,
+			Do: []string{
+				"For production, create a group with --edition Enterprise or --edition EnterpriseCore. " +
+					"A standalone instance can also have --edition Standard.",
+				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the " +
+					"new edition. The data stays on its volumes, and the servers are down in between.",
+			},
+		},
+		{
+			Code:  "MSSQL5213",
+			Name:  "NoMemoryLimit",
+			Title: "No memory limit",
+			Summary: "Without a limit, SQL Server can use 80 % of its node's memory, and its pod is among the first " +
+				"that the kubelet evicts.",
+			Look: nil,
+			Do: []string{
+				"Set a limit: kubectl mssql resize NAME --memory SIZE",
+				"On nodes that run nothing else, you can set memory.memorylimitmb in spec.mssqlConf instead.",
+			},
+		},
+		{
+			Code:    "MSSQL5214",
+			Name:    "SingleReplica",
+			Title:   "Only one replica",
+			Summary: "The group has one replica, so it cannot fail over when that server or its node is lost.",
+			Look:    nil,
+			Do:      []string{"Add replicas: kubectl mssql scale NAME --replicas 3"},
+		},
+		{
+			Code:  "MSSQL5215",
+			Name:  "NoAlerts",
+			Title: "Alerts not installed",
+			Summary: "The PrometheusRule with the operator's alerts does not exist. " +
+				"Unless you monitor the servers in another way, no alert tells you that writes are down or that a " +
+				"volume is filling.",
+			Look: []string{"kubectl get prometheusrules -A"},
 			Do: []string{
 				"Install the Prometheus operator, if the cluster does not have it.",
 				"Add the alerts: kubectl mssql upgrade --monitoring",
@@ -243,50 +407,98 @@ func checks() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL5216", Name: "NoEvictionAllowed", Title: "No pod can be evicted",
-			Summary: "The PodDisruptionBudget allows no eviction of a ready pod now, so a drain waits. Either a pod is not ready, or a synchronous replica is catching up and could not take over. For a replica that is catching up, the operator holds evictions for at most 10 minutes after all pods are ready.",
-			Look:    []string{"kubectl mssql status NAME", "kubectl describe pdb NAME"},
-			Do:      []string{"Wait until every replica is synchronized, or fix the replica that status names."},
+			Code:  "MSSQL5216",
+			Name:  "NoEvictionAllowed",
+			Title: "No pod can be evicted",
+			Summary: "The PodDisruptionBudget allows no eviction of a ready pod now, so a drain waits. " +
+				"Either a pod is not ready, or a synchronous replica is catching up and could not take over. " +
+				"For a replica that is catching up, the operator holds evictions for at most 10 minutes after all " +
+				"pods are ready.",
+			Look: []string{"kubectl mssql status NAME", "kubectl describe pdb NAME"},
+			Do:   []string{"Wait until every replica is synchronized, or fix the replica that status names."},
 		},
 		{
-			Code: "MSSQL5217", Name: "LogDiscarded", Title: "Nothing can be restored",
-			Summary: "spec.backup.mode is DiscardLog. The operator takes no backups, and discards the transaction log so that it does not fill the volume. That suits data that you can create again.",
-			Look:    nil,
-			Do:      []string{"To take backups: kubectl mssql backup configure NAME --backup-store s3://BUCKET/PREFIX --backup-secret SECRET"},
+			Code:  "MSSQL5217",
+			Name:  "LogDiscarded",
+			Title: "Nothing can be restored",
+			Summary: "spec.backup.mode is DiscardLog. The operator takes no backups, and discards the transaction " +
+				"log so that it does not fill the volume. That suits data that you can create again.",
+			Look: nil,
+			Do: []string{
+				"To take backups: kubectl mssql backup configure NAME --backup-store s3://BUCKET/PREFIX " +
+					"--backup-secret SECRET",
+			},
 		},
 		{
-			Code: "MSSQL5218", Name: "RecoveryKeyNotSaved", Title: "Recovery key not saved",
-			Summary: "The recovery key opens the logins, jobs and certificates in the backup store. No user has recorded that a copy exists outside the cluster. If the key is lost with the cluster, encrypted backups and databases that use TDE cannot be restored, and logins lose their passwords. Declared encryption therefore waits, and a new server with spec.backup.encryption takes no backups.",
-			Look:    nil,
-			Do:      []string{"Print the key, and store it outside the cluster and the backup store: kubectl mssql backup key NAME", "Then record that: kubectl mssql backup key NAME --saved"},
+			Code:  "MSSQL5218",
+			Name:  "RecoveryKeyNotSaved",
+			Title: "Recovery key not saved",
+			Summary: "The recovery key opens the logins, jobs and certificates in the backup store. " +
+				"No user has recorded that a copy exists outside the cluster. If the key is lost with the cluster, " +
+				"encrypted backups and databases that use TDE cannot be restored, and logins lose their passwords. " +
+				"Declared encryption therefore waits, and a new server with spec.backup.encryption takes no backups.",
+			Look: nil,
+			Do: []string{
+				"Print the key, and store it outside the cluster and the backup store: kubectl mssql backup key NAME",
+				"Then record that: kubectl mssql backup key NAME --saved",
+			},
 		},
 		{
-			Code: "MSSQL5219", Name: "StoreUnencrypted", Title: "Backups travel unencrypted",
-			Summary: "The URL of the backup store begins with http://. Anyone who can read the network traffic gets the contents of the databases, and an Azure SAS token too.",
-			Look:    nil,
-			Do:      []string{"Give the store a certificate, and use https in its URL. If no public CA has signed the certificate, name the CA in caConfigMapRef."},
+			Code:  "MSSQL5219",
+			Name:  "StoreUnencrypted",
+			Title: "Backups travel unencrypted",
+			Summary: "The URL of the backup store begins with http://. Anyone who can read the network traffic gets " +
+				"the contents of the databases, and an Azure SAS token too.",
+			Look: nil,
+			Do: []string{
+				"Give the store a certificate, and use https in its URL. If no public CA has signed the certificate, " +
+					"name the CA in caConfigMapRef.",
+			},
 		},
 		{
-			Code: "MSSQL5220", Name: "IntegrityUnchecked", Title: "No recent integrity check",
-			Summary: "Neither a restore test nor DBCC CHECKDB on the primary has covered a database in 14 days, or the primary does not report that. Damage can stay unnoticed until the last intact backup has expired.",
-			Look:    nil,
-			Do:      []string{"Run DBCC CHECKDB on the primary in a weekly job; PHYSICAL_ONLY is faster.", "Or raise spec.backup.restoreTest.maxSize, and run: kubectl mssql backup test NAME"},
+			Code:  "MSSQL5220",
+			Name:  "IntegrityUnchecked",
+			Title: "No recent integrity check",
+			Summary: "Neither a restore test nor DBCC CHECKDB on the primary has covered a database in 14 days, " +
+				"or the primary does not report that. Damage can stay unnoticed until the last intact " +
+				"backup has expired.",
+			Look: nil,
+			Do: []string{
+				"Run DBCC CHECKDB on the primary in a weekly job; PHYSICAL_ONLY is faster.",
+				"Or raise spec.backup.restoreTest.maxSize, and run: kubectl mssql backup test NAME",
+			},
 		},
 		{
-			Code: "MSSQL5230", Name: "BeyondEdition", Title: "More resources than the edition uses",
-			Summary: "The servers get more CPU or memory than their edition uses. The limit for memory applies to the buffer pool, so this is reported from one and a half times that limit. Enterprise stands for the license by server and CAL, which ends at 20 cores; EnterpriseCore has no limit.",
-			Look:    nil,
-			Do:      []string{"Give the servers less: kubectl mssql resize NAME --cpu CPUS --memory SIZE", "Or change to a higher edition: docs/tasks/upgrade-sql-server.md says how."},
+			Code:  "MSSQL5230",
+			Name:  "BeyondEdition",
+			Title: "More resources than the edition uses",
+			Summary: "The servers get more CPU or memory than their edition uses. " +
+				"The limit for memory applies to the buffer pool, so this is reported from one and a half times that " +
+				"limit. Enterprise stands for the license by server and CAL, which ends at 20 cores; " +
+				"EnterpriseCore has no limit.",
+			Look: nil,
+			Do: []string{
+				"Give the servers less: kubectl mssql resize NAME --cpu CPUS --memory SIZE",
+				"Or change to a higher edition: docs/tasks/upgrade-sql-server.md says how.",
+			},
 		},
 		{
-			Code: "MSSQL5231", Name: "AutoClose", Title: "Database with AUTO_CLOSE",
-			Summary: "SQL Server closes such a database after its last session, and clears the plan cache of the whole server each time. The operator's backups open it every 30 seconds, and several checks skip it. Express gives the option to each new database; the operator turns it off in those that it creates or restores.",
-			Look:    nil,
-			Do:      []string{"Run for each database: ALTER DATABASE … SET AUTO_CLOSE OFF"},
+			Code:  "MSSQL5231",
+			Name:  "AutoClose",
+			Title: "Database with AUTO_CLOSE",
+			Summary: "SQL Server closes such a database after its last session, and clears the plan cache of the " +
+				"whole server each time. The operator's backups open it every 30 seconds, " +
+				"and several checks skip it. Express gives the option to each new database; " +
+				"the operator turns it off in those that it creates or restores.",
+			Look: nil,
+			Do:   []string{"Run for each database: ALTER DATABASE … SET AUTO_CLOSE OFF"},
 		},
 		{
-			Code: "MSSQL5232", Name: "MovingTag", Title: "Image tag that moves",
-			Summary: "A tag such as 2025-latest, the default of spec.image, names each new build. A pod on another node can " +
+			Code:  "MSSQL5232",
+			Name:  "MovingTag",
+			Title: "Image tag that moves",
+			Summary: "A tag such as 2025-latest, the default of spec.image, names each new build. " +
+				"A pod on another node can " +
 				"pull a newer build and upgrade the databases, and replicas can run different builds.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
@@ -295,21 +507,37 @@ func checks() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL5250", Name: "ServicePrincipalMissing", Title: "Name missing from the keytab",
-			Summary: "A client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of its connection string. Windows logins fail under a name that the keytab lacks in its newest key version. Names that no client uses can stay missing.",
-			Look:    []string{"kubectl mssql check NAME"},
-			Do:      []string{"Register the name for the account of spec.activeDirectory, and for no other. Then add it to the keytab in your Secret."},
+			Code:  "MSSQL5250",
+			Name:  "ServicePrincipalMissing",
+			Title: "Name missing from the keytab",
+			Summary: "A client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of " +
+				"its connection string. Windows logins fail under a name that the keytab lacks in its newest key " +
+				"version. Names that no client uses can stay missing.",
+			Look: []string{"kubectl mssql check NAME"},
+			Do: []string{
+				"Register the name for the account of spec.activeDirectory, and for no other. " +
+					"Then add it to the keytab in your Secret.",
+			},
 		},
 		{
-			Code: "MSSQL5251", Name: "AccountLookUpFails", Title: "Server does not find its account",
-			Summary: "The pod finds no domain controller, or SQL Server cannot look up its own account in Active Directory. It cannot create or copy Windows logins, and they may not be able to log in. SQL logins and failovers are not affected.",
-			Look:    []string{"kubectl mssql logs NAME"},
+			Code:  "MSSQL5251",
+			Name:  "AccountLookUpFails",
+			Title: "Server does not find its account",
+			Summary: "The pod finds no domain controller, or SQL Server cannot look up its own account in Active " +
+				"Directory. It cannot create or copy Windows logins, and they may not be able to log in. " +
+				"SQL logins and failovers are not affected.",
+			Look: []string{"kubectl mssql logs NAME"},
 			Do: []string{
-				"Unless the DNS of the pods has the SRV records of the domain, name the controllers in spec.activeDirectory.domainControllers. hostAliases cannot supply such records.",
-				"If the short name of the domain is not the first part of the realm, set spec.activeDirectory.shortName.",
-				"Check that the pod resolves the domain, its short name and the addresses of its controllers, and reaches ports 88, 389 and 3268 of those.",
+				"Unless the DNS of the pods has the SRV records of the domain, " +
+					"name the controllers in spec.activeDirectory.domainControllers. " +
+					"hostAliases cannot supply such records.",
+				"If the short name of the domain is not the first part of the realm, " +
+					"set spec.activeDirectory.shortName.",
+				"Check that the pod resolves the domain, its short name and the addresses of its controllers, " +
+					"and reaches ports 88, 389 and 3268 of those.",
 				"Check that the clocks differ by less than five minutes, and that the account is not locked.",
-				"If the password has changed before the keytab, add the new key version and run: kubectl mssql restart NAME",
+				"If the password has changed before the keytab, add the new key version and run: " +
+					"kubectl mssql restart NAME",
 			},
 		},
 	}

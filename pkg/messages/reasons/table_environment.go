@@ -7,55 +7,141 @@ func calm() []Entry {
 	wait := []string{"No action needed: the operator continues by itself."}
 	return []Entry{
 		{
-			Code: "MSSQL0001", Name: "AllGood", Title: "All replicas healthy",
-			Summary: "Every replica is synchronized, and another one can take over if the primary is lost.", Look: nil, Do: nothing,
+			Code:    "MSSQL0001",
+			Name:    "AllGood",
+			Title:   "All replicas healthy",
+			Summary: "Every replica is synchronized, and another one can take over if the primary is lost.",
+			Look:    nil,
+			Do:      nothing,
 		},
-		{Code: "MSSQL0002", Name: "AsExpected", Title: "As expected", Summary: "The state matches the spec.", Look: nil, Do: nothing},
-		{Code: "MSSQL0003", Name: "NotBlocked", Title: "Nothing is blocked", Summary: "No failover and no recovery of a replica is blocked.", Look: nil, Do: nothing},
-		{Code: "MSSQL0004", Name: "ResizeComplete", Title: "Volumes resized", Summary: "Every volume has at least the size that the spec asks for. The message names larger ones, and the PVCs of removed volumes.", Look: nil, Do: nothing},
-		{Code: "MSSQL0011", Name: "Initializing", Title: "Creating the group", Summary: "The operator is creating the availability group.", Look: follow, Do: wait},
-		{Code: "MSSQL0012", Name: "NotInitialized", Title: "Not created yet", Summary: "The availability group does not exist yet.", Look: follow, Do: wait},
-		{Code: "MSSQL0013", Name: "Starting", Title: "Servers starting", Summary: "The servers are starting.", Look: follow, Do: wait},
 		{
-			Code: "MSSQL0014", Name: "ResizeInProgress", Title: "Volumes growing", Summary: "Data volumes are growing. The message names each one and what it is waiting for.",
-			Look: []string{"kubectl describe pvc data-REPLICA"},
+			Code:    "MSSQL0002",
+			Name:    "AsExpected",
+			Title:   "As expected",
+			Summary: "The state matches the spec.",
+			Look:    nil,
+			Do:      nothing,
+		},
+		{
+			Code:    "MSSQL0003",
+			Name:    "NotBlocked",
+			Title:   "Nothing is blocked",
+			Summary: "No failover and no recovery of a replica is blocked.",
+			Look:    nil,
+			Do:      nothing,
+		},
+		{
+			Code:  "MSSQL0004",
+			Name:  "ResizeComplete",
+			Title: "Volumes resized",
+			Summary: "Every volume has at least the size that the spec asks for. The message names larger ones, " +
+				"and the PVCs of removed volumes.",
+			Look: nil,
+			Do:   nothing,
+		},
+		{
+			Code:    "MSSQL0011",
+			Name:    "Initializing",
+			Title:   "Creating the group",
+			Summary: "The operator is creating the availability group.",
+			Look:    follow,
+			Do:      wait,
+		},
+		{
+			Code:    "MSSQL0012",
+			Name:    "NotInitialized",
+			Title:   "Not created yet",
+			Summary: "The availability group does not exist yet.",
+			Look:    follow,
+			Do:      wait,
+		},
+		{
+			Code:    "MSSQL0013",
+			Name:    "Starting",
+			Title:   "Servers starting",
+			Summary: "The servers are starting.",
+			Look:    follow,
+			Do:      wait,
+		},
+		{
+			Code:    "MSSQL0014",
+			Name:    "ResizeInProgress",
+			Title:   "Volumes growing",
+			Summary: "Data volumes are growing. The message names each one and what it is waiting for.",
+			Look:    []string{"kubectl describe pvc data-REPLICA"},
 			Do: []string{
 				"No action needed: the operator continues by itself.",
-				"Some CSI drivers grow the file system only when the volume is mounted. The operator then replaces the pod after three minutes, secondaries first.",
-				"If the message quotes an error of the CSI driver, fix its cause. A driver that cannot expand a volume in use needs a new group on another StorageClass.",
+				"Some CSI drivers grow the file system only when the volume is mounted. " +
+					"The operator then replaces the pod after three minutes, secondaries first.",
+				"If the message quotes an error of the CSI driver, fix its cause. " +
+					"A driver that cannot expand a volume in use needs a new group on another StorageClass.",
 			},
 		},
 		{
-			Code: "MSSQL0015", Name: "Paused", Title: "Paused",
-			Summary: "The annotation kubectl-mssql.io/paused stops all changes by the operator. The servers keep running.",
-			Look:    []string{"kubectl mssql status NAME"},
+			Code:  "MSSQL0015",
+			Name:  "Paused",
+			Title: "Paused",
+			Summary: "The annotation kubectl-mssql.io/paused stops all changes by the operator. " +
+				"The servers keep running.",
+			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"Resume when the work is done: kubectl mssql resume NAME",
 				"Until then there is no failover and no repair, and pods that terminate are not recreated.",
 			},
 		},
 		{
-			Code: "MSSQL0016", Name: "RolloutInProgress", Title: "Rollout in progress",
-			Summary: "The operator is replacing pods one at a time: secondaries first, the primary last.", Look: follow, Do: wait,
+			Code:    "MSSQL0016",
+			Name:    "RolloutInProgress",
+			Title:   "Rollout in progress",
+			Summary: "The operator is replacing pods one at a time: secondaries first, the primary last.",
+			Look:    follow,
+			Do:      wait,
 		},
 		{
-			Code: "MSSQL0017", Name: "RolloutWaits", Title: "Rollout waiting", Summary: "Some pods are outdated, and the message says why the next one cannot be replaced yet.", Look: follow,
-			Do: []string{"Remove the cause in the message. To correct a bad change, change the spec again."},
+			Code:    "MSSQL0017",
+			Name:    "RolloutWaits",
+			Title:   "Rollout waiting",
+			Summary: "Some pods are outdated, and the message says why the next one cannot be replaced yet.",
+			Look:    follow,
+			Do:      []string{"Remove the cause in the message. To correct a bad change, change the spec again."},
 		},
 		{
-			Code: "MSSQL0019", Name: "RestartScheduled", Title: "Restart waits for its window",
-			Summary: "A change of an instance needs a restart, and is not applied until spec.restartWindow opens. The server runs with its previous settings.", Look: follow,
-			Do: []string{"Wait, or apply the change now with the restart command in the message. The server is down while it restarts."},
+			Code:  "MSSQL0019",
+			Name:  "RestartScheduled",
+			Title: "Restart waits for its window",
+			Summary: "A change of an instance needs a restart, and is not applied until spec.restartWindow opens. " +
+				"The server runs with its previous settings.",
+			Look: follow,
+			Do: []string{
+				"Wait, or apply the change now with the restart command in the message. " +
+					"The server is down while it restarts.",
+			},
 		},
-		{Code: "MSSQL0018", Name: "RolloutComplete", Title: "Rollout complete", Summary: "Every pod is up to date with the spec.", Look: nil, Do: nothing},
 		{
-			Code: "MSSQL0041", Name: "NodeDraining", Title: "Node is being drained",
-			Summary: "A pod is on a node that is cordoned, or that an autoscaler is about to remove. The operator moves the primary to a replica on a node that stays.", Look: follow, Do: nothing,
+			Code:    "MSSQL0018",
+			Name:    "RolloutComplete",
+			Title:   "Rollout complete",
+			Summary: "Every pod is up to date with the spec.",
+			Look:    nil,
+			Do:      nothing,
 		},
 		{
-			Code: "MSSQL0042", Name: "DrainWaits", Title: "Drain blocked",
-			Summary: "The primary cannot leave a node that is being drained, or the disruption budget allows no eviction. The message says why. No data is at risk. The operator blocks evictions for at most 10 minutes for one cause, but always protects the last synchronized replica.",
-			Look:    []string{"kubectl mssql status NAME -v", "kubectl describe pdb NAME"},
+			Code:  "MSSQL0041",
+			Name:  "NodeDraining",
+			Title: "Node is being drained",
+			Summary: "A pod is on a node that is cordoned, or that an autoscaler is about to remove. " +
+				"The operator moves the primary to a replica on a node that stays.",
+			Look: follow,
+			Do:   nothing,
+		},
+		{
+			Code:  "MSSQL0042",
+			Name:  "DrainWaits",
+			Title: "Drain blocked",
+			Summary: "The primary cannot leave a node that is being drained, or the disruption budget allows no " +
+				"eviction. The message says why. No data is at risk. The operator blocks evictions for at most 10 " +
+				"minutes for one cause, but always protects the last synchronized replica.",
+			Look: []string{"kubectl mssql status NAME -v", "kubectl describe pdb NAME"},
 			Do: []string{
 				"Wait, or fix the replica that the message names.",
 				"If the primary moves only on request: kubectl mssql failover NAME --to REPLICA",
@@ -67,62 +153,101 @@ func calm() []Entry {
 }
 
 // nodeGone is for clouds that delete the Node with the machine: there is nothing left to taint.
-const nodeGone = "If the Node no longer exists and its machine is certainly gone: kubectl annotate pvc data-REPLICA kubectl-mssql.io/last-pod-"
+const nodeGone = "If the Node no longer exists and its machine is certainly gone: " +
+	"kubectl annotate pvc data-REPLICA kubectl-mssql.io/last-pod-"
 
 // environment: the spec, its Secrets, the cluster around it.
 func environment() []Entry {
 	status := []string{"kubectl mssql status NAME -v"}
 	return []Entry{
 		{
-			Code: "MSSQL1001", Name: "NotConfigured", Title: "Configuration incomplete", Summary: "An object or setting in the spec is missing or cannot be used.", Look: status,
-			Do: []string{"Correct what the message names. Its reason has a code of its own."},
+			Code:    "MSSQL1001",
+			Name:    "NotConfigured",
+			Title:   "Configuration incomplete",
+			Summary: "An object or setting in the spec is missing or cannot be used.",
+			Look:    status,
+			Do:      []string{"Correct what the message names. Its reason has a code of its own."},
 		},
 		{
-			Code: "MSSQL1002", Name: "BootstrapAttemptsUsedUp", Title: "Group could not be created",
-			Summary: "A step of creating the availability group failed three times. The message names the step and the error.",
-			Look:    []string{"kubectl mssql logs NAME --level error"},
+			Code:  "MSSQL1002",
+			Name:  "BootstrapAttemptsUsedUp",
+			Title: "Group could not be created",
+			Summary: "A step of creating the availability group failed three times. " +
+				"The message names the step and the error.",
+			Look: []string{"kubectl mssql logs NAME --level error"},
 			Do: []string{
 				"Remove the cause.",
 				`Then start again: kubectl annotate sqlag NAME kubectl-mssql.io/request='{"id":"again-1","kind":"rebootstrap"}' --overwrite`,
 			},
 		},
 		{
-			Code: "MSSQL1088", Name: "ReplicaNotJoined", Title: "Secondary does not join",
-			Summary: "The availability group exists, but SQL Server has refused three times to let a secondary join. The message has its last error. The operator keeps trying, at least every 10 minutes.",
-			Look:    []string{"kubectl mssql logs NAME --level error"},
+			Code:  "MSSQL1088",
+			Name:  "ReplicaNotJoined",
+			Title: "Secondary does not join",
+			Summary: "The availability group exists, but SQL Server has refused three times to let a secondary join. " +
+				"The message has its last error. The operator keeps trying, at least every 10 minutes.",
+			Look: []string{"kubectl mssql logs NAME --level error"},
 			Do: []string{
-				"Remove the cause. Msg 47106 and 41158 usually mean that the replicas cannot reach each other's spec.endpointPort: check NetworkPolicies and DNS.",
+				"Remove the cause. Msg 47106 and 41158 usually mean that the replicas cannot reach each other's " +
+					"spec.endpointPort: check NetworkPolicies and DNS.",
 				`To try again at once: kubectl annotate sqlag NAME kubectl-mssql.io/request='{"id":"again-1","kind":"rebootstrap"}' --overwrite`,
 			},
 		},
-		{Code: "MSSQL1003", Name: "InvalidSpec", Title: "Invalid spec", Summary: "The operator cannot apply the spec. The message names the field.", Look: status, Do: []string{"Correct the field."}},
 		{
-			Code: "MSSQL1004", Name: "InvalidAnnotation", Title: "Invalid annotation", Summary: "An annotation of the resource cannot be read. The message names it.", Look: status,
-			Do: []string{"Correct the annotation, or remove it: kubectl annotate sqlag NAME KEY-"},
+			Code:    "MSSQL1003",
+			Name:    "InvalidSpec",
+			Title:   "Invalid spec",
+			Summary: "The operator cannot apply the spec. The message names the field.",
+			Look:    status,
+			Do:      []string{"Correct the field."},
 		},
 		{
-			Code: "MSSQL1005", Name: "SecretMissing", Title: "Secret missing",
-			Summary: "A Secret that the spec refers to, or the Secret with the password of sa, does not exist. Servers that have a password keep it.", Look: []string{"kubectl get secrets"},
+			Code:    "MSSQL1004",
+			Name:    "InvalidAnnotation",
+			Title:   "Invalid annotation",
+			Summary: "An annotation of the resource cannot be read. The message names it.",
+			Look:    status,
+			Do:      []string{"Correct the annotation, or remove it: kubectl annotate sqlag NAME KEY-"},
+		},
+		{
+			Code:  "MSSQL1005",
+			Name:  "SecretMissing",
+			Title: "Secret missing",
+			Summary: "A Secret that the spec refers to, or the Secret with the password of sa, does not exist. " +
+				"Servers that have a password keep it.",
+			Look: []string{"kubectl get secrets"},
 			Do: []string{
-				"For a new group or instance, create the Secret, or leave the field out: the operator then creates one.",
+				"For a new group or instance, create the Secret, or leave the field out: " +
+					"the operator then creates one.",
 				"Otherwise restore the Secret, or create it again. The login gets the password that you put into it.",
-				"A pod that has been running since before the loss still has the password of sa: kubectl exec REPLICA -c mssql -- cat /etc/kubectl-mssql/sa/password",
+				"A pod that has been running since before the loss still has the password of sa: " +
+					"kubectl exec REPLICA -c mssql -- cat /etc/kubectl-mssql/sa/password",
 			},
 		},
 		{
-			Code: "MSSQL1006", Name: "SecretKeyMissing", Title: "Secret key missing", Summary: "A Secret exists, but does not have the key that the spec refers to.",
-			Look: []string{"kubectl describe secret SECRET"},
-			Do:   []string{"Add the key to the Secret, or correct the key in the spec."},
+			Code:    "MSSQL1006",
+			Name:    "SecretKeyMissing",
+			Title:   "Secret key missing",
+			Summary: "A Secret exists, but does not have the key that the spec refers to.",
+			Look:    []string{"kubectl describe secret SECRET"},
+			Do:      []string{"Add the key to the Secret, or correct the key in the spec."},
 		},
 		{
-			Code: "MSSQL1007", Name: "WeakPassword", Title: "Password too weak",
-			Summary: "SQL Server does not accept the password of sa or of a login. It needs 8 to 128 characters from three of these classes: uppercase letters, lowercase letters, digits, symbols.",
-			Look:    nil,
-			Do:      []string{"Change the password in the Secret."},
+			Code:  "MSSQL1007",
+			Name:  "WeakPassword",
+			Title: "Password too weak",
+			Summary: "SQL Server does not accept the password of sa or of a login. " +
+				"It needs 8 to 128 characters from three of these classes: uppercase letters, lowercase letters, " +
+				"digits, symbols.",
+			Look: nil,
+			Do:   []string{"Change the password in the Secret."},
 		},
 		{
-			Code: "MSSQL1025", Name: "InvisibleCharacter", Title: "Invisible character in a password",
-			Summary: "The password of sa or of a login has a byte order mark, a space at one end, or another character that " +
+			Code:  "MSSQL1025",
+			Name:  "InvisibleCharacter",
+			Title: "Invisible character in a password",
+			Summary: "The password of sa or of a login has a byte order mark, a space at one end, " +
+				"or another character that " +
 				"an editor does not show. SQL Server has it as part of the password, so the password fails when a " +
 				"person types it. The operator does not remove it, because applications read the same Secret.",
 			Look: nil,
@@ -133,116 +258,202 @@ func environment() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL1008", Name: "ImagePullFailed", Title: "Image cannot be pulled", Summary: "The node cannot pull the container image.", Look: []string{"kubectl describe pod REPLICA"},
-			Do: []string{"Correct spec.image, or name a pull secret in spec.imagePullSecrets that exists in the group's namespace. The operator then replaces the pod."},
+			Code:    "MSSQL1008",
+			Name:    "ImagePullFailed",
+			Title:   "Image cannot be pulled",
+			Summary: "The node cannot pull the container image.",
+			Look:    []string{"kubectl describe pod REPLICA"},
+			Do: []string{
+				"Correct spec.image, or name a pull secret in spec.imagePullSecrets that exists in the group's " +
+					"namespace. The operator then replaces the pod.",
+			},
 		},
 		{
-			Code: "MSSQL1009", Name: "ContainerConfigError", Title: "Container cannot be created",
+			Code:    "MSSQL1009",
+			Name:    "ContainerConfigError",
+			Title:   "Container cannot be created",
 			Summary: "The kubelet cannot create the container, usually because a Secret or ConfigMap is missing.",
 			Look:    []string{"kubectl describe pod REPLICA"},
 			Do:      []string{"Create the object that the message names."},
 		},
 		{
-			Code: "MSSQL1010", Name: "Unschedulable", Title: "No suitable node", Summary: "The scheduler found no node for the pod.",
-			Look: []string{"The message quotes the scheduler: too little memory, no amd64 node, a taint, or a volume in another zone."},
-			Do:   []string{"Add a suitable node, lower the resource requests, or correct spec.nodeSelector, spec.tolerations or spec.affinity."},
-		},
-		{
-			Code: "MSSQL1011", Name: "VolumePending", Title: "Volume not ready", Summary: "The data volume is not bound yet.", Look: []string{"kubectl describe pvc data-REPLICA"},
+			Code:    "MSSQL1010",
+			Name:    "Unschedulable",
+			Title:   "No suitable node",
+			Summary: "The scheduler found no node for the pod.",
+			Look: []string{
+				"The message quotes the scheduler: too little memory, no amd64 node, a taint, " +
+					"or a volume in another zone.",
+			},
 			Do: []string{
-				"Check that the StorageClass exists and can provision volumes where the pod may run.",
-				"If the PVC has no StorageClass, make one the cluster's default, or create the group again with spec.storage.storageClassName.",
-				"If the PVC has the wrong StorageClass, create the group again with the right one, then delete the PVC while it is Pending: kubectl delete pvc data-REPLICA",
+				"Add a suitable node, lower the resource requests, or correct spec.nodeSelector, " +
+					"spec.tolerations or spec.affinity.",
 			},
 		},
 		{
-			Code: "MSSQL1012", Name: "ExpansionUnsupported", Title: "Volumes cannot be resized",
-			Summary: "The StorageClass does not allow volume expansion, or a quota refuses the larger size. The operator tries again until the cause is gone.",
-			Look:    []string{"kubectl get storageclass", "kubectl describe resourcequota"},
+			Code:    "MSSQL1011",
+			Name:    "VolumePending",
+			Title:   "Volume not ready",
+			Summary: "The data volume is not bound yet.",
+			Look:    []string{"kubectl describe pvc data-REPLICA"},
+			Do: []string{
+				"Check that the StorageClass exists and can provision volumes where the pod may run.",
+				"If the PVC has no StorageClass, make one the cluster's default, or create the group again with " +
+					"spec.storage.storageClassName.",
+				"If the PVC has the wrong StorageClass, create the group again with the right one, " +
+					"then delete the PVC while it is Pending: kubectl delete pvc data-REPLICA",
+			},
+		},
+		{
+			Code:  "MSSQL1012",
+			Name:  "ExpansionUnsupported",
+			Title: "Volumes cannot be resized",
+			Summary: "The StorageClass does not allow volume expansion, or a quota refuses the larger size. " +
+				"The operator tries again until the cause is gone.",
+			Look: []string{"kubectl get storageclass", "kubectl describe resourcequota"},
 			Do: []string{
 				`If the CSI driver supports expansion, allow it: kubectl patch storageclass CLASS -p '{"allowVolumeExpansion":true}'`,
-				"If a quota refuses the size, have its requests.storage raised. The operator tries again within five minutes.",
-				"If the volume is a directory of the node, as with the provisioner local-path, free space on that node.",
+				"If a quota refuses the size, have its requests.storage raised. " +
+					"The operator tries again within five minutes.",
+				"If the volume is a directory of the node, as with the provisioner local-path, " +
+					"free space on that node.",
 				"Otherwise create a new group on another StorageClass and move the data.",
 			},
 		},
 		{
-			Code: "MSSQL1013", Name: "NameTaken", Title: "Name already in use", Summary: "An object with a name that the operator needs exists and belongs to another owner.", Look: status,
-			Do: []string{"Remove that object, or choose another name."},
+			Code:    "MSSQL1013",
+			Name:    "NameTaken",
+			Title:   "Name already in use",
+			Summary: "An object with a name that the operator needs exists and belongs to another owner.",
+			Look:    status,
+			Do:      []string{"Remove that object, or choose another name."},
 		},
 		{
-			Code: "MSSQL1090", Name: "Moving", Title: "Instance is leaving a lost node",
-			Summary: "The instance's node is lost. The operator deletes the pod, and starts another when Kubernetes has detached the volumes. That takes about eight minutes.",
-			Look:    []string{"kubectl get nodes", "kubectl get volumeattachments"},
+			Code:  "MSSQL1090",
+			Name:  "Moving",
+			Title: "Instance is leaving a lost node",
+			Summary: "The instance's node is lost. The operator deletes the pod, and starts another when Kubernetes " +
+				"has detached the volumes. That takes about eight minutes.",
+			Look: []string{"kubectl get nodes", "kubectl get volumeattachments"},
 			Do: []string{
 				"Wait. Never remove the finalizer of a VolumeAttachment: two servers could destroy the volume.",
 				"If the machine is certainly powered off, the message has the command that ends the wait.",
 			},
 		},
 		{
-			Code: "MSSQL1091", Name: "MoveBlocked", Title: "Instance cannot leave a lost node",
-			Summary: "spec.nodeLoss.action is Move, but the instance would stay down. A move needs another node, and volumes whose detach cuts the old node off.",
-			Look:    []string{"kubectl describe storageclasses", "kubectl get volumeattachments"},
-			Do:      []string{"Remove the cause that the message names.", "If the storage cannot move, set spec.nodeLoss.action to Wait, and keep a standby."},
+			Code:  "MSSQL1091",
+			Name:  "MoveBlocked",
+			Title: "Instance cannot leave a lost node",
+			Summary: "spec.nodeLoss.action is Move, but the instance would stay down. A move needs another node, " +
+				"and volumes whose detach cuts the old node off.",
+			Look: []string{"kubectl describe storageclasses", "kubectl get volumeattachments"},
+			Do: []string{
+				"Remove the cause that the message names.",
+				"If the storage cannot move, set spec.nodeLoss.action to Wait, and keep a standby.",
+			},
 		},
 		{
-			Code: "MSSQL1014", Name: "PreviousPodEndNotProven", Title: "Previous pod not confirmed stopped",
-			Summary: "The replica's previous pod is gone, but nothing confirms that SQL Server stopped. The operator starts no second server on the volume: it would corrupt the databases.",
-			Look:    []string{"kubectl get nodes"},
+			Code:  "MSSQL1014",
+			Name:  "PreviousPodEndNotProven",
+			Title: "Previous pod not confirmed stopped",
+			Summary: "The replica's previous pod is gone, but nothing confirms that SQL Server stopped. " +
+				"The operator starts no second server on the volume: it would corrupt the databases.",
+			Look: []string{"kubectl get nodes"},
 			Do: []string{
 				"Bring the node of the previous pod back.",
-				"If that node is certainly powered off: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+				"If that node is certainly powered off: " +
+					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
 			},
 		},
 		{
-			Code: "MSSQL1015", Name: "ServerDoesNotStart", Title: "SQL Server does not start", Summary: "SQL Server exits at startup. The message quotes its last lines.",
-			Look: []string{"kubectl mssql logs NAME REPLICA --previous"},
-			Do:   []string{"Fix the cause in the message: memory, disk, or a setting in spec.mssqlConf."},
+			Code:    "MSSQL1015",
+			Name:    "ServerDoesNotStart",
+			Title:   "SQL Server does not start",
+			Summary: "SQL Server exits at startup. The message quotes its last lines.",
+			Look:    []string{"kubectl mssql logs NAME REPLICA --previous"},
+			Do:      []string{"Fix the cause in the message: memory, disk, or a setting in spec.mssqlConf."},
 		},
 		{
-			Code: "MSSQL1016", Name: "ServerNameMismatch", Title: "Wrong server name",
-			Summary: "The server's name differs from the pod's name, usually because the volume comes from another pod.",
-			Look:    []string{"kubectl mssql logs NAME REPLICA"},
+			Code:  "MSSQL1016",
+			Name:  "ServerNameMismatch",
+			Title: "Wrong server name",
+			Summary: "The server's name differs from the pod's name, usually because the volume comes " +
+				"from another pod.",
+			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
-				"Wait: the instance manager corrects the name and restarts SQL Server. It needs its sysadmin login for that.",
-				"It cannot if the server is in a group under the other name. Restore the pod's own volume, or run: kubectl mssql reinit NAME REPLICA",
+				"Wait: the instance manager corrects the name and restarts SQL Server. " +
+					"It needs its sysadmin login for that.",
+				"It cannot if the server is in a group under the other name. Restore the pod's own volume, or run: " +
+					"kubectl mssql reinit NAME REPLICA",
 			},
 		},
 		{
-			Code: "MSSQL1017", Name: "LoginFailed", Title: "Operator cannot log in", Summary: "A replica rejects the operator's login.", Look: nil,
+			Code:    "MSSQL1017",
+			Name:    "LoginFailed",
+			Title:   "Operator cannot log in",
+			Summary: "A replica rejects the operator's login.",
+			Look:    nil,
 			Do: []string{
-				"Restart the pod, the instance manager then sets the login's password again: kubectl delete pod REPLICA",
+				"Restart the pod, the instance manager then sets the login's password again: " +
+					"kubectl delete pod REPLICA",
 				"Do not change the Secret NAME-operator yourself.",
 			},
 		},
 		{
-			Code: "MSSQL1018", Name: "CertificateFailed", Title: "Certificate error", Summary: "A certificate cannot be created or read. The message names it.", Look: nil,
-			Do: []string{"Delete the Secret, the operator then creates a new certificate: kubectl delete secret REPLICA-tls"},
-		},
-		{
-			Code: "MSSQL1019", Name: "ControllerError", Title: "Operator error", Summary: "The operator could not complete all changes. It retries automatically.",
-			Look: []string{"kubectl mssql logs NAME --level error"},
-			Do:   []string{"If the error persists, check the operator's permissions and the cluster: kubectl mssql check"},
-		},
-		{
-			Code: "MSSQL1020", Name: "ServerHindered", Title: "Server restricted by its node or settings",
-			Summary: "A server runs, but its node or a setting keeps it from working as the spec asks. The message names the cause.", Look: status,
-			Do: []string{"Follow the message, then restart the server: kubectl mssql restart NAME REPLICA"},
-		},
-		{
-			Code: "MSSQL1040", Name: "FilesOutsideVolumes", Title: "Database files outside the volumes",
-			Summary: "A server has files of databases in a place that is lost with its pod, such as /tmp. The operator does not replace that pod by itself, but a drain or the loss of the node does. The message names the files.", Look: status,
+			Code:    "MSSQL1018",
+			Name:    "CertificateFailed",
+			Title:   "Certificate error",
+			Summary: "A certificate cannot be created or read. The message names it.",
+			Look:    nil,
 			Do: []string{
-				"Back up the databases now. Then restore them with MOVE to /var/opt/mssql/data, or drop them if they are not needed.",
+				"Delete the Secret, the operator then creates a new certificate: kubectl delete secret REPLICA-tls",
+			},
+		},
+		{
+			Code:    "MSSQL1019",
+			Name:    "ControllerError",
+			Title:   "Operator error",
+			Summary: "The operator could not complete all changes. It retries automatically.",
+			Look:    []string{"kubectl mssql logs NAME --level error"},
+			Do: []string{
+				"If the error persists, check the operator's permissions and the cluster: kubectl mssql check",
+			},
+		},
+		{
+			Code:  "MSSQL1020",
+			Name:  "ServerHindered",
+			Title: "Server restricted by its node or settings",
+			Summary: "A server runs, but its node or a setting keeps it from working as the spec asks. " +
+				"The message names the cause.",
+			Look: status,
+			Do:   []string{"Follow the message, then restart the server: kubectl mssql restart NAME REPLICA"},
+		},
+		{
+			Code:  "MSSQL1040",
+			Name:  "FilesOutsideVolumes",
+			Title: "Database files outside the volumes",
+			Summary: "A server has files of databases in a place that is lost with its pod, such as /tmp. " +
+				"The operator does not replace that pod by itself, but a drain or the loss of the node does. " +
+				"The message names the files.",
+			Look: status,
+			Do: []string{
+				"Back up the databases now. Then restore them with MOVE to /var/opt/mssql/data, " +
+					"or drop them if they are not needed.",
 				"Remove the setting of mssqlConf or the variable that names the place.",
 				"To give the files up: kubectl mssql restart NAME",
 			},
 		},
 		{
-			Code: "MSSQL1021", Name: "SettingsIgnored", Title: "Settings without effect",
-			Summary: "The spec has settings that do nothing in this group, or less than they say. The message names them and why.", Look: status,
-			Do: []string{"Remove these settings, or change the one that leaves them without effect. The group works either way."},
+			Code:  "MSSQL1021",
+			Name:  "SettingsIgnored",
+			Title: "Settings without effect",
+			Summary: "The spec has settings that do nothing in this group, or less than they say. " +
+				"The message names them and why.",
+			Look: status,
+			Do: []string{
+				"Remove these settings, or change the one that leaves them without effect. The group works either way.",
+			},
 		},
 	}
 }

@@ -10,80 +10,132 @@ func failover() []Entry {
 	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"}
 	return []Entry{
 		{
-			Code: "MSSQL2001", Name: "NoSafeCandidate", Title: "No safe failover candidate", Summary: "No replica can be promoted without data loss.", Look: dry,
+			Code:    "MSSQL2001",
+			Name:    "NoSafeCandidate",
+			Title:   "No safe failover candidate",
+			Summary: "No replica can be promoted without data loss.",
+			Look:    dry,
 			Do: []string{
 				"Bring back the replica that is missing or behind. The operator then continues by itself.",
 				"Last resort, with data loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
-				"If no replica can come back or be forced, make sure that the old primary stays off. Then recover a new group from the backups, or move the copy that the message names, which may be newer:",
-				"The message may name only some databases. Look up all of them in sys.databases: kubectl mssql sql NAME --replica REPLICA",
-				"One with a replica_id is still in the group: run ALTER DATABASE [DB] SET HADR OFF there. If SQL Server refuses that, drop the availability group there with T-SQL, which keeps the databases.",
+				"If no replica can come back or be forced, make sure that the old primary stays off. " +
+					"Then recover a new group from the backups, or move the copy that the message names, " +
+					"which may be newer:",
+				"The message may name only some databases. Look up all of them in sys.databases: " +
+					"kubectl mssql sql NAME --replica REPLICA",
+				"One with a replica_id is still in the group: run ALTER DATABASE [DB] SET HADR OFF there. " +
+					"If SQL Server refuses that, drop the availability group there with T-SQL, " +
+					"which keeps the databases.",
 				`Open each one. It then never joins this group again, and one whose seeding had not ended does not open: kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
 				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
 				"Fetch the file: kubectl cp -c mssql --retries 10 REPLICA:/var/opt/mssql/data/DB.bak DB.bak",
-				"Create a new group with the options of the old one, and import the file: kubectl mssql database import NEW ./DB.bak",
-				"With TDE, also run BACKUP CERTIFICATE with the private key there, and import with --certificate-secret. The file has no logins and jobs: keep the old volume until you have copied them.",
+				"Create a new group with the options of the old one, and import the file: " +
+					"kubectl mssql database import NEW ./DB.bak",
+				"With TDE, also run BACKUP CERTIFICATE with the private key there, " +
+					"and import with --certificate-secret. The file has no logins and jobs: " +
+					"keep the old volume until you have copied them.",
 			},
 		},
 		{
-			Code: "MSSQL2002", Name: "PrimaryCutOffFromAPI", Title: "Primary cut off from the API server",
-			Summary: "The primary cannot reach the API server, but other replicas confirm that it is running. Clients can keep writing.", Look: nil,
+			Code:  "MSSQL2002",
+			Name:  "PrimaryCutOffFromAPI",
+			Title: "Primary cut off from the API server",
+			Summary: "The primary cannot reach the API server, but other replicas confirm that it is running. " +
+				"Clients can keep writing.",
+			Look: nil,
 			Do: []string{
 				"Repair the network between the primary's node and the API server.",
-				"If the operator cannot reach the primary either, it fails over after spec.automaticFailover.failsafeHoldOffSeconds. To do it now: kubectl mssql failover NAME",
+				"If the operator cannot reach the primary either, " +
+					"it fails over after spec.automaticFailover.failsafeHoldOffSeconds. To do it now: " +
+					"kubectl mssql failover NAME",
 			},
 		},
 		{
-			Code: "MSSQL2003", Name: "ConfigurationCommitPending", Title: "Configuration change without quorum",
-			Summary: "Commits on the primary are blocked: SQL Server is waiting for a quorum of replicas to accept a change of the group's configuration.", Look: nil,
+			Code:  "MSSQL2003",
+			Name:  "ConfigurationCommitPending",
+			Title: "Configuration change without quorum",
+			Summary: "Commits on the primary are blocked: SQL Server is waiting for a quorum of replicas to accept a " +
+				"change of the group's configuration.",
+			Look: nil,
 			Do: []string{
-				"Bring the secondaries back. If they run, check the network between the pods: port 5022 (spec.endpointPort) must be open both ways.",
-				"With two replicas, or if the secondaries respond but do not follow the primary, the operator promotes the current primary again, without data loss.",
-				"If most replicas are lost for longer, promote the current primary again yourself. Nothing is lost, because it was the last primary: kubectl mssql failover NAME --to PRIMARY --allow-data-loss=unlimited",
+				"Bring the secondaries back. If they run, check the network between the pods: " +
+					"port 5022 (spec.endpointPort) must be open both ways.",
+				"With two replicas, or if the secondaries respond but do not follow the primary, " +
+					"the operator promotes the current primary again, without data loss.",
+				"If most replicas are lost for longer, promote the current primary again yourself. " +
+					"Nothing is lost, because it was the last primary: kubectl mssql failover NAME --to PRIMARY " +
+					"--allow-data-loss=unlimited",
 			},
 		},
 		{
-			Code: "MSSQL2004", Name: "NotEnoughAnswers", Title: "No quorum for a promotion",
-			Summary: "Too few synchronous replicas respond to prove that the candidate has every acknowledged commit [R13].", Look: dry,
+			Code:  "MSSQL2004",
+			Name:  "NotEnoughAnswers",
+			Title: "No quorum for a promotion",
+			Summary: "Too few synchronous replicas respond to prove that the candidate has every " +
+				"acknowledged commit [R13].",
+			Look: dry,
 			Do: []string{
-				"Bring one of the named replicas back. Its pod may be Pending (no node fits, or the volume is still attached elsewhere), its node NotReady, or the network down.",
+				"Bring one of the named replicas back. Its pod may be Pending (no node fits, " +
+					"or the volume is still attached elsewhere), its node NotReady, or the network down.",
 				"If a node is powered off for good: " + taint,
 				nodeGone,
-				"If the replicas cannot come back, accept data loss and force the replica that the message names: " + force,
+				"If the replicas cannot come back, accept data loss and force the replica that the message names: " +
+					force,
 				noneToForce,
 			},
 		},
 		{
-			Code: "MSSQL2005", Name: "OldPrimaryNotFenced", Title: "Old primary not confirmed stopped",
-			Summary: "The old primary does not respond, and it is not proven yet that it can no longer write [R9].", Look: nil,
+			Code:    "MSSQL2005",
+			Name:    "OldPrimaryNotFenced",
+			Title:   "Old primary not confirmed stopped",
+			Summary: "The old primary does not respond, and it is not proven yet that it can no longer write [R9].",
+			Look:    nil,
 			Do: []string{
-				"Usually the operator waits until the old primary's write lease has expired: up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. Here waiting proves nothing, because the group has no write lease, or the old primary may be cut off together with the replicas in the message.",
+				"Usually the operator waits until the old primary's write lease has expired: " +
+					"up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. " +
+					"Here waiting proves nothing, because the group has no write lease, or the old primary may be " +
+					"cut off together with the replicas in the message.",
 				"Bring the old primary or those replicas back. The operator then continues by itself.",
 				"If the old primary's node is powered off: " + taint,
 				nodeGone,
 			},
 		},
 		{
-			Code: "MSSQL2006", Name: "AllCandidatesUnsynchronized", Title: "All candidates refused by SQL Server",
-			Summary: "SQL Server refused to promote any candidate, because none has every commit (Msg 41142).", Look: dry,
+			Code:    "MSSQL2006",
+			Name:    "AllCandidatesUnsynchronized",
+			Title:   "All candidates refused by SQL Server",
+			Summary: "SQL Server refused to promote any candidate, because none has every commit (Msg 41142).",
+			Look:    dry,
 			Do: []string{
 				"Bring the old primary back: it has every commit.",
-				"If its volume is lost, restore a backup, or accept data loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
+				"If its volume is lost, restore a backup, or accept data loss: " +
+					"kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				noneToForce,
 			},
 		},
 		{
-			Code: "MSSQL2007", Name: "AutomaticFailoverOff", Title: "Automatic failover is off",
-			Summary: "The operator does not fail over by itself, because spec.automaticFailover.enabled is false or spec.clusterType is NONE.", Look: nil,
+			Code:  "MSSQL2007",
+			Name:  "AutomaticFailoverOff",
+			Title: "Automatic failover is off",
+			Summary: "The operator does not fail over by itself, because spec.automaticFailover.enabled is false or " +
+				"spec.clusterType is NONE.",
+			Look: nil,
 			Do: []string{
 				"Fail over now: kubectl mssql failover NAME",
-				"If that is refused, or spec.clusterType is NONE, the message names the forced failover that is possible.",
+				"If that is refused, or spec.clusterType is NONE, the message names the forced failover " +
+					"that is possible.",
 				"Or set spec.automaticFailover.enabled: true.",
 			},
 		},
 		{
-			Code: "MSSQL2008", Name: "WriteLeaseUnusable", Title: "Group without a write lease",
-			Summary: "The availability group was created without a write lease (Msg 47116). If the primary does not respond, the operator cannot wait until it stops writing; it must confirm that the server stopped.", Look: nil,
+			Code:  "MSSQL2008",
+			Name:  "WriteLeaseUnusable",
+			Title: "Group without a write lease",
+			Summary: "The availability group was created without a write lease (Msg 47116). " +
+				"If the primary does not respond, the operator cannot wait until it stops writing; " +
+				"it must confirm that the server stopped.",
+			Look: nil,
 			Do: []string{
 				"If the primary's node is powered off: " + taint,
 				nodeGone,
@@ -91,172 +143,295 @@ func failover() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL2009", Name: "ManagersNotSealed", Title: "Fencing quorum missing",
-			Summary: "Before a promotion, enough instance managers must stop supporting the old primary; too few responded [R22].", Look: nil,
-			Do: []string{"Make port 8443 of the pods reachable from the operator and from each other."},
+			Code:  "MSSQL2009",
+			Name:  "ManagersNotSealed",
+			Title: "Fencing quorum missing",
+			Summary: "Before a promotion, enough instance managers must stop supporting the old primary; " +
+				"too few responded [R22].",
+			Look: nil,
+			Do:   []string{"Make port 8443 of the pods reachable from the operator and from each other."},
 		},
 		{
-			Code: "MSSQL2010", Name: "PromotionPending", Title: "Promotion result not known yet", Summary: "The operator sent a promotion, and SQL Server has not confirmed it yet.", Look: nil,
+			Code:    "MSSQL2010",
+			Name:    "PromotionPending",
+			Title:   "Promotion result not known yet",
+			Summary: "The operator sent a promotion, and SQL Server has not confirmed it yet.",
+			Look:    nil,
 			Do: []string{
-				"Wait: the replica recovers its databases. The operator gives the promotion up after five minutes without progress, and gives the next attempt twice the time. A switchover is aborted after maxSwitchoverDelaySeconds.",
+				"Wait: the replica recovers its databases. The operator gives the promotion up after five minutes " +
+					"without progress, and gives the next attempt twice the time. " +
+					"A switchover is aborted after maxSwitchoverDelaySeconds.",
 				"If the message names replicas that do not respond, bring them back: SQL Server may need their votes.",
 			},
 		},
 		{
-			Code: "MSSQL2023", Name: "PromotionRefused", Title: "SQL Server refuses the promotion",
-			Summary: "The elected replica answers FAILOVER with an error, usually because it cannot open a database. The message has the error and the database.",
-			Look:    []string{"Find the cause in the replica's log: kubectl mssql logs NAME"},
+			Code:  "MSSQL2023",
+			Name:  "PromotionRefused",
+			Title: "SQL Server refuses the promotion",
+			Summary: "The elected replica answers FAILOVER with an error, usually because it cannot open a database. " +
+				"The message has the error and the database.",
+			Look: []string{"Find the cause in the replica's log: kubectl mssql logs NAME"},
 			Do: []string{
-				"Remove the cause, such as a full or missing volume. The operator keeps trying, and after a minute and a half also tries any other safe replica.",
+				"Remove the cause, such as a full or missing volume. The operator keeps trying, " +
+					"and after a minute and a half also tries any other safe replica.",
 				"Or bring back the last primary.",
 			},
 		},
 		{
-			Code: "MSSQL2011", Name: "NotFailoverReady", Title: "Not ready for a failover", Summary: "Clients can write, but if the primary is lost now, writes stop.", Look: dry,
-			Do: []string{"Wait until the refused replicas are synchronized before you take anything down."},
+			Code:    "MSSQL2011",
+			Name:    "NotFailoverReady",
+			Title:   "Not ready for a failover",
+			Summary: "Clients can write, but if the primary is lost now, writes stop.",
+			Look:    dry,
+			Do:      []string{"Wait until the refused replicas are synchronized before you take anything down."},
 		},
 		{
-			Code: "MSSQL2012", Name: "PromiseMissing", Title: "Secondaries not detached",
-			Summary: "Before a promotion, enough secondaries must be detached from the old primary; too few responded [R11].", Look: nil,
+			Code:  "MSSQL2012",
+			Name:  "PromiseMissing",
+			Title: "Secondaries not detached",
+			Summary: "Before a promotion, enough secondaries must be detached from the old primary; " +
+				"too few responded [R11].",
+			Look: nil,
 			Do: []string{
 				"Bring back the synchronous replicas that do not respond.",
 				"If they cannot come back, accept data loss and force the replica that the message names: " + force,
 			},
 		},
 		{
-			Code: "MSSQL2013", Name: "AuthorityLost", Title: "Primary Lease lost",
-			Summary: "The Lease that records the primary was deleted or restored from a backup, and the operator cannot tell which replica is the primary.",
-			Look:    []string{"See which replica does not respond: kubectl mssql status NAME"},
+			Code:  "MSSQL2013",
+			Name:  "AuthorityLost",
+			Title: "Primary Lease lost",
+			Summary: "The Lease that records the primary was deleted or restored from a backup, " +
+				"and the operator cannot tell which replica is the primary.",
+			Look: []string{"See which replica does not respond: kubectl mssql status NAME"},
 			Do: []string{
-				"Bring every synchronous replica back. The operator then recreates the Lease and promotes a replica without data loss.",
-				"If a replica cannot come back, make sure that its server is stopped. Then accept data loss and force the replica that the message names: " + force,
-				"The operator refuses every other failover request until then, because it cannot tell what the missing replica has.",
-				"If the message names no forced failover, the group has no write lease, as with spec.clusterType NONE. Then the missing replica must respond, if need be with an empty volume.",
-				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one that you keep.",
+				"Bring every synchronous replica back. The operator then recreates the Lease and promotes a replica " +
+					"without data loss.",
+				"If a replica cannot come back, make sure that its server is stopped. " +
+					"Then accept data loss and force the replica that the message names: " + force,
+				"The operator refuses every other failover request until then, because it cannot tell what the " +
+					"missing replica has.",
+				"If the message names no forced failover, the group has no write lease, as with spec.clusterType " +
+					"NONE. Then the missing replica must respond, if need be with an empty volume.",
+				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one " +
+					"that you keep.",
 			},
 		},
 		{
-			Code: "MSSQL2014", Name: "TwoPrimaries", Title: "Two primaries",
-			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL. Each may have commits that the other lacks. The operator deletes no data.",
-			Look:    []string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
+			Code:  "MSSQL2014",
+			Name:  "TwoPrimaries",
+			Title: "Two primaries",
+			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL. " +
+				"Each may have commits that the other lacks. The operator deletes no data.",
+			Look: []string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
 			Do: []string{
-				"If the group has a working primary, the operator has taken the other server offline. Compare the data: clients may have written to that server.",
-				"If the message names a replica that does not respond, bring it back. The operator then continues by itself, if it can prove that no commit is lost.",
-				"If the message asks you to choose, the operator promotes no replica until you do. Commits that only the other replica has are lost: " + force,
-				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on the one that you give up.",
+				"If the group has a working primary, the operator has taken the other server offline. " +
+					"Compare the data: clients may have written to that server.",
+				"If the message names a replica that does not respond, bring it back. " +
+					"The operator then continues by itself, if it can prove that no commit is lost.",
+				"If the message asks you to choose, the operator promotes no replica until you do. " +
+					"Commits that only the other replica has are lost: " + force,
+				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on " +
+					"the one that you give up.",
 			},
 		},
 		{
-			Code: "MSSQL2015", Name: "ForcedByHand", Title: "Replica forced with T-SQL", Summary: "A failover was forced with T-SQL, so the other replicas may have different data.", Look: nil,
+			Code:    "MSSQL2015",
+			Name:    "ForcedByHand",
+			Title:   "Replica forced with T-SQL",
+			Summary: "A failover was forced with T-SQL, so the other replicas may have different data.",
+			Look:    nil,
 			Do: []string{
 				"Confirm the new primary: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				"Then resume or reseed the other replicas.",
 			},
 		},
 		{
-			Code: "MSSQL2016", Name: "PrimaryNotFollowed", Title: "Manual failover not accepted",
-			Summary: "The primary was moved with T-SQL to a replica that a safety rule refuses.", Look: dry,
+			Code:    "MSSQL2016",
+			Name:    "PrimaryNotFollowed",
+			Title:   "Manual failover not accepted",
+			Summary: "The primary was moved with T-SQL to a replica that a safety rule refuses.",
+			Look:    dry,
 			Do: []string{
 				"Remove the cause that the message names, for example a replica that does not respond.",
-				"To keep the new primary all the same, or to choose another replica, accept that the commits it lacks are lost: " + force,
+				"To keep the new primary all the same, or to choose another replica, accept that the commits it " +
+					"lacks are lost: " + force,
 			},
 		},
 		{
-			Code: "MSSQL2017", Name: "NoPrimary", Title: "No primary", Summary: "No replica is the primary, so clients cannot write.", Look: nil,
+			Code:    "MSSQL2017",
+			Name:    "NoPrimary",
+			Title:   "No primary",
+			Summary: "No replica is the primary, so clients cannot write.",
+			Look:    nil,
 			Do: []string{
 				"See why: the condition FailoverBlocked, or the failover in progress, in: kubectl mssql status NAME",
-				"If the resource was deleted and created again, the operator needs all its replicas to respond. If one cannot come back, the condition names the statement that promotes another one; commits that only the missing replica has are then lost.",
-				"SQL Server refuses that statement on a replica that is asynchronous or not synchronized (Msg 41142), and with clusterType NONE (Msg 47122). The condition also says how to force it, which loses every commit that this replica lacks.",
+				"If the resource was deleted and created again, the operator needs all its replicas to respond. " +
+					"If one cannot come back, the condition names the statement that promotes another one; " +
+					"commits that only the missing replica has are then lost.",
+				"SQL Server refuses that statement on a replica that is asynchronous or not synchronized (Msg " +
+					"41142), and with clusterType NONE (Msg 47122). The condition also says how to force it, " +
+					"which loses every commit that this replica lacks.",
 			},
 		},
 		{
-			Code: "MSSQL2018", Name: "ServiceLeadsElsewhere", Title: "Write Service not updated",
-			Summary: "The Service for writes has no endpoints, or routes to another pod than the primary's. Either the primary's pod lacks a label that the Service selects, or Kubernetes has not processed its new label yet. After an outage of the API server that can take minutes.",
-			Look:    []string{"kubectl get endpointslices -l kubernetes.io/service-name=NAME-rw", "kubectl get pod REPLICA --show-labels"},
+			Code:  "MSSQL2018",
+			Name:  "ServiceLeadsElsewhere",
+			Title: "Write Service not updated",
+			Summary: "The Service for writes has no endpoints, or routes to another pod than the primary's. " +
+				"Either the primary's pod lacks a label that the Service selects, or Kubernetes has not processed " +
+				"its new label yet. After an outage of the API server that can take minutes.",
+			Look: []string{
+				"kubectl get endpointslices -l kubernetes.io/service-name=NAME-rw",
+				"kubectl get pod REPLICA --show-labels",
+			},
 			Do: []string{
-				"The operator restores its Services and the labels of its pods, unless the resource is paused: kubectl mssql resume NAME",
+				"The operator restores its Services and the labels of its pods, unless the resource is paused: " +
+					"kubectl mssql resume NAME",
 				"If the condition Configured is False, follow its message: a policy may refuse the change.",
 				"Wait a minute: after an outage, Kubernetes and kube-proxy retry with pauses of up to 60 s.",
-				"The operator changes an annotation of the Service every five seconds, so that Kubernetes retries sooner. If no operator is running: kubectl annotate service NAME-rw looked=$(date +%s) --overwrite",
+				"The operator changes an annotation of the Service every five seconds, so that Kubernetes retries " +
+					"sooner. If no operator is running: kubectl annotate service NAME-rw looked=$(date " +
+					"+%s) --overwrite",
 				"If it persists, restart kube-controller-manager, or kube-proxy on the clients' nodes.",
 			},
 		},
 		{
-			Code: "MSSQL2019", Name: "StatusOutdated", Title: "Status out of date",
-			Summary: "The status of the resource is old, or the servers report something else: the operator or the primary has not renewed its Lease for a while, or the primary no longer reports that role. Roles and states are shown as the servers report them. Which replica can take over is not known yet.",
-			Look:    []string{"kubectl mssql status NAME -w", "kubectl mssql check NAME"},
+			Code:  "MSSQL2019",
+			Name:  "StatusOutdated",
+			Title: "Status out of date",
+			Summary: "The status of the resource is old, or the servers report something else: " +
+				"the operator or the primary has not renewed its Lease for a while, or the primary no longer reports " +
+				"that role. Roles and states are shown as the servers report them. " +
+				"Which replica can take over is not known yet.",
+			Look: []string{"kubectl mssql status NAME -w", "kubectl mssql check NAME"},
 			Do: []string{
-				"Wait some seconds: after an outage of the API server or the loss of a primary, the operator has to check first.",
-				"If it persists, see the operator's pods and logs. To fail over without an operator: kubectl mssql failover NAME --direct",
+				"Wait some seconds: after an outage of the API server or the loss of a primary, " +
+					"the operator has to check first.",
+				"If it persists, see the operator's pods and logs. To fail over without an operator: " +
+					"kubectl mssql failover NAME --direct",
 			},
 		},
 		{
-			Code: "MSSQL2020", Name: "CommitsWaitForSecondaries", Title: "Commits blocked, secondaries missing",
-			Summary: "Commits on the primary are blocked, because fewer secondaries are synchronized than the durability settings require. Clients, readers included, get Msg 988. No acknowledged commit is lost.",
-			Look:    []string{"kubectl mssql status NAME", "kubectl mssql events NAME"},
+			Code:  "MSSQL2020",
+			Name:  "CommitsWaitForSecondaries",
+			Title: "Commits blocked, secondaries missing",
+			Summary: "Commits on the primary are blocked, because fewer secondaries are synchronized than the " +
+				"durability settings require. Clients, readers included, get Msg 988. No acknowledged commit is lost.",
+			Look: []string{"kubectl mssql status NAME", "kubectl mssql events NAME"},
 			Do: []string{
 				"Bring the named secondaries back: check their pods, their network, and the condition RecoveryBlocked.",
-				"If the primary is cut off from its secondaries, repair the network: port 5022 must be open both ways between the pods. The message says why the operator does not fail over.",
-				"If writes matter more until then, set spec.durability: Preferred, or lower spec.requiredSynchronizedSecondariesToCommit. With clusterType NONE only the second works, and needs no restart; removing that field changes nothing.",
-				"Replicas read that setting when they start, and no rollout begins while a replica is missing. So restart each replica that runs: kubectl delete pod REPLICA",
+				"If the primary is cut off from its secondaries, repair the network: " +
+					"port 5022 must be open both ways between the pods. " +
+					"The message says why the operator does not fail over.",
+				"If writes matter more until then, set spec.durability: Preferred, " +
+					"or lower spec.requiredSynchronizedSecondariesToCommit. " +
+					"With clusterType NONE only the second works, and needs no restart; " +
+					"removing that field changes nothing.",
+				"Replicas read that setting when they start, and no rollout begins while a replica is missing. " +
+					"So restart each replica that runs: kubectl delete pod REPLICA",
 			},
 		},
 		{
-			Code: "MSSQL2021", Name: "CommitsBlocked", Title: "Commits blocked on the primary",
-			Summary: "The primary runs but acknowledges no commits: too few secondaries are synchronized, a change of the configuration has no quorum, or its write lease has expired. Clients wait, or get Msg 988. No acknowledged commit is lost.",
-			Look:    []string{"kubectl mssql status NAME", "kubectl get networkpolicies"},
+			Code:  "MSSQL2021",
+			Name:  "CommitsBlocked",
+			Title: "Commits blocked on the primary",
+			Summary: "The primary runs but acknowledges no commits: too few secondaries are synchronized, " +
+				"a change of the configuration has no quorum, or its write lease has expired. " +
+				"Clients wait, or get Msg 988. No acknowledged commit is lost.",
+			Look: []string{"kubectl mssql status NAME", "kubectl get networkpolicies"},
 			Do: []string{
-				"If the secondaries run but are disconnected, check the network between the pods: port 5022 (spec.endpointPort) must be open both ways.",
-				"If secondaries are down, bring them back. With durability Preferred, commits continue without them after spec.relaxAfterSeconds, as long as a majority of the replicas is connected.",
+				"If the secondaries run but are disconnected, check the network between the pods: " +
+					"port 5022 (spec.endpointPort) must be open both ways.",
+				"If secondaries are down, bring them back. With durability Preferred, commits continue without them " +
+					"after spec.relaxAfterSeconds, as long as a majority of the replicas is connected.",
 			},
 		},
 		{
-			Code: "MSSQL2022", Name: "CommitsSlow", Title: "Commits waiting for secondaries",
-			Summary: "A commit has waited for a secondary for more than a second, so the operator cannot tell whether writes work. SQL Server waits up to ten seconds for a silent secondary before it continues without it.",
-			Look:    []string{"kubectl mssql status NAME -w"},
+			Code:  "MSSQL2022",
+			Name:  "CommitsSlow",
+			Title: "Commits waiting for secondaries",
+			Summary: "A commit has waited for a secondary for more than a second, so the operator cannot tell " +
+				"whether writes work. SQL Server waits up to ten seconds for a silent secondary before it " +
+				"continues without it.",
+			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
 				"If it ends within seconds, no action is needed.",
-				"If it recurs, check the disks of the secondaries, and the network between the pods on port 5022 (spec.endpointPort).",
+				"If it recurs, check the disks of the secondaries, and the network between the pods on port 5022 " +
+					"(spec.endpointPort).",
 			},
 		},
 		{
-			Code: "MSSQL2040", Name: "CrashLoopDelay", Title: "Waiting for the primary to restart",
-			Summary: "The primary crashed soon after an automatic promotion. The operator waits for it to restart, for spec.automaticFailover.crashLoopDelaySeconds at most. Clients cannot write meanwhile.",
-			Look:    []string{"See the earlier failovers and their causes: kubectl mssql history NAME"},
+			Code:  "MSSQL2040",
+			Name:  "CrashLoopDelay",
+			Title: "Waiting for the primary to restart",
+			Summary: "The primary crashed soon after an automatic promotion. The operator waits for it to restart, " +
+				"for spec.automaticFailover.crashLoopDelaySeconds at most. Clients cannot write meanwhile.",
+			Look: []string{"See the earlier failovers and their causes: kubectl mssql history NAME"},
 			Do: []string{
 				"Wait: the primary takes its role again, or another replica is promoted when the delay is over.",
 				"Or fail over now: kubectl mssql failover NAME",
 			},
 		},
 		{
-			Code: "MSSQL2101", Name: "DataLossNotBounded", Title: "Data loss not below the limit",
-			Summary: "A forced failover has a limit for data loss, --allow-data-loss=SECONDS or spec.automaticFailover.maxReplicationLagSeconds, and the loss cannot be shown to stay below it.", Look: nil,
-			Do: []string{"Wait for the old primary, or accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited"},
-		},
-		{
-			Code: "MSSQL2106", Name: "AbandonedHistory", Title: "Two histories after a forced failover",
-			Summary: "The primary is lost, and a replica has, or may have, a history that an earlier forced failover abandoned. " +
-				"Promoting that replica would drop every commit since then, so allowDataLoss forces no replica and you have to choose.",
+			Code:  "MSSQL2101",
+			Name:  "DataLossNotBounded",
+			Title: "Data loss not below the limit",
+			Summary: "A forced failover has a limit for data loss, --allow-data-loss=SECONDS or " +
+				"spec.automaticFailover.maxReplicationLagSeconds, and the loss cannot be shown to stay below it.",
+			Look: nil,
 			Do: []string{
-				"Bring the last primary back. That loses nothing.",
-				"If that is not possible, choose a history, and run the command that the message has for it: kubectl mssql status NAME",
+				"Wait for the old primary, or accept any loss: kubectl mssql failover NAME --to REPLICA " +
+					"--allow-data-loss=unlimited",
 			},
 		},
 		{
-			Code: "MSSQL2102", Name: "StaleView", Title: "Request based on an old state", Summary: "The group has changed since the request was prepared: it has another primary or a newer configuration, or the data loss that the request accepts is no longer needed.", Look: nil,
-			Do: []string{"Check the current state, then send the request again: kubectl mssql status NAME"},
+			Code:  "MSSQL2106",
+			Name:  "AbandonedHistory",
+			Title: "Two histories after a forced failover",
+			Summary: "The primary is lost, and a replica has, or may have, a history that an earlier forced " +
+				"failover abandoned. " +
+				"Promoting that replica would drop every commit since then, so allowDataLoss forces no replica and " +
+				"you have to choose.",
+			Do: []string{
+				"Bring the last primary back. That loses nothing.",
+				"If that is not possible, choose a history, and run the command that the message has for it: " +
+					"kubectl mssql status NAME",
+			},
 		},
 		{
-			Code: "MSSQL2103", Name: "UnknownReplica", Title: "Unknown replica", Summary: "The request names a replica that the group does not have.", Look: nil,
-			Do: []string{"See the names of the replicas: kubectl mssql status NAME"},
+			Code:  "MSSQL2102",
+			Name:  "StaleView",
+			Title: "Request based on an old state",
+			Summary: "The group has changed since the request was prepared: " +
+				"it has another primary or a newer configuration, or the data loss that the request accepts is no " +
+				"longer needed.",
+			Look: nil,
+			Do:   []string{"Check the current state, then send the request again: kubectl mssql status NAME"},
 		},
 		{
-			Code: "MSSQL2104", Name: "AlreadyPrimary", Title: "Already the primary", Summary: "The request names the replica that is already the primary.", Look: nil,
-			Do: []string{"No action needed."},
+			Code:    "MSSQL2103",
+			Name:    "UnknownReplica",
+			Title:   "Unknown replica",
+			Summary: "The request names a replica that the group does not have.",
+			Look:    nil,
+			Do:      []string{"See the names of the replicas: kubectl mssql status NAME"},
 		},
 		{
-			Code: "MSSQL2105", Name: "OperationInFlight", Title: "Another failover in progress", Summary: "Another switchover or failover is in progress.", Look: nil,
-			Do: []string{"Wait until it is complete, then send the request again: kubectl mssql status NAME -w"},
+			Code:    "MSSQL2104",
+			Name:    "AlreadyPrimary",
+			Title:   "Already the primary",
+			Summary: "The request names the replica that is already the primary.",
+			Look:    nil,
+			Do:      []string{"No action needed."},
+		},
+		{
+			Code:    "MSSQL2105",
+			Name:    "OperationInFlight",
+			Title:   "Another failover in progress",
+			Summary: "Another switchover or failover is in progress.",
+			Look:    nil,
+			Do:      []string{"Wait until it is complete, then send the request again: kubectl mssql status NAME -w"},
 		},
 	}
 }
@@ -265,89 +440,155 @@ func failover() []Entry {
 func replicas() []Entry {
 	return []Entry{
 		{
-			Code: "MSSQL3001", Name: "AttemptsUsedUp", Title: "Recovery attempts exhausted",
-			Summary: "The operator could not bring the replica back. It has stopped trying, or it waits until the replica can connect to the primary again.",
-			Look:    []string{"kubectl mssql logs NAME REPLICA"},
+			Code:  "MSSQL3001",
+			Name:  "AttemptsUsedUp",
+			Title: "Recovery attempts exhausted",
+			Summary: "The operator could not bring the replica back. It has stopped trying, " +
+				"or it waits until the replica can connect to the primary again.",
+			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
 				"Follow the message first: it names the rule that ended the recovery.",
 				"Check that port 5022 is open between all pods.",
 				"Then restart the replica: kubectl mssql restart NAME REPLICA",
-				"If the replica's databases cannot continue from their current state and you need nothing in them, let the operator reseed them: set spec.automaticReseed: true.",
-				"If the message says that the replica may have been promoted manually, save the data that only this replica has, then drop the group there.",
+				"If the replica's databases cannot continue from their current state and you need nothing in them, " +
+					"let the operator reseed them: set spec.automaticReseed: true.",
+				"If the message says that the replica may have been promoted manually, save the data that only this " +
+					"replica has, then drop the group there.",
 			},
 		},
 		{
-			Code: "MSSQL3002", Name: "SeedingFailed", Title: "Seeding failed", Summary: "SQL Server could not seed a database to a replica. The message has the reason.",
-			Look: []string{"kubectl mssql logs NAME REPLICA --level error"},
-			Do:   []string{"Free disk space on that replica, or remove a database of the same name there. The operator then retries."},
+			Code:    "MSSQL3002",
+			Name:    "SeedingFailed",
+			Title:   "Seeding failed",
+			Summary: "SQL Server could not seed a database to a replica. The message has the reason.",
+			Look:    []string{"kubectl mssql logs NAME REPLICA --level error"},
+			Do: []string{
+				"Free disk space on that replica, or remove a database of the same name there. " +
+					"The operator then retries.",
+			},
 		},
 		{
-			Code: "MSSQL3003", Name: "ReplicaInTrouble", Title: "Replica not working", Summary: "A replica does not work as it should. The message says why.",
-			Look: []string{"kubectl mssql logs NAME REPLICA"}, Do: []string{"Follow the message."},
+			Code:    "MSSQL3003",
+			Name:    "ReplicaInTrouble",
+			Title:   "Replica not working",
+			Summary: "A replica does not work as it should. The message says why.",
+			Look:    []string{"kubectl mssql logs NAME REPLICA"},
+			Do:      []string{"Follow the message."},
 		},
 		{
-			Code: "MSSQL3004", Name: "LogHeld", Title: "Log truncation blocked",
-			Summary: "The primary cannot truncate the transaction log of a database, because a replica is disconnected, suspended, fenced or being seeded (log_reuse_wait_desc = AVAILABILITY_REPLICA). The log grows until that replica is back.",
-			Look:    []string{"See which replica is behind, and by how much, in SEND Q: kubectl mssql status NAME"},
+			Code:  "MSSQL3004",
+			Name:  "LogHeld",
+			Title: "Log truncation blocked",
+			Summary: "The primary cannot truncate the transaction log of a database, " +
+				"because a replica is disconnected, suspended, fenced or being seeded (log_reuse_wait_desc = " +
+				"AVAILABILITY_REPLICA). The log grows until that replica is back.",
+			Look: []string{"See which replica is behind, and by how much, in SEND Q: kubectl mssql status NAME"},
 			Do: []string{
 				"Bring that replica back, or unfence it: kubectl mssql fence off NAME REPLICA",
-				"If it will be away for long, grow the volumes before the log fills them (Msg 9002): kubectl mssql resize NAME --storage SIZE",
+				"If it will be away for long, grow the volumes before the log fills them (Msg 9002): " +
+					"kubectl mssql resize NAME --storage SIZE",
 			},
 		},
 		{
-			Code: "MSSQL3005", Name: "CopySuspended", Title: "Data movement suspended",
-			Summary: "A secondary database is suspended, by a person or after a forced failover. Resuming it deletes commits that only this replica has.", Look: nil,
+			Code:  "MSSQL3005",
+			Name:  "CopySuspended",
+			Title: "Data movement suspended",
+			Summary: "A secondary database is suspended, by a person or after a forced failover. " +
+				"Resuming it deletes commits that only this replica has.",
+			Look: nil,
 			Do: []string{
-				"If SQL Server suspended the database because of an error, the operator resumes it up to five times. The server's error log has the cause.",
-				"After a restart SQL Server shows SUSPEND_FROM_RESTART instead of the earlier reason. A person may have suspended the database, so the operator leaves it to you.",
+				"If SQL Server suspended the database because of an error, the operator resumes it up to five times. " +
+					"The server's error log has the cause.",
+				"After a restart SQL Server shows SUSPEND_FROM_RESTART instead of the earlier reason. " +
+					"A person may have suspended the database, so the operator leaves it to you.",
 				"Save the data if it matters, then run on that replica: ALTER DATABASE … SET HADR RESUME",
-				"If only the primary shows the database as suspended, as after a forced failover, run SET HADR SUSPEND on the replica before SET HADR RESUME.",
-				"If the database is suspended on the primary too, resume it there first: until then the primary sends nothing.",
+				"If only the primary shows the database as suspended, as after a forced failover, " +
+					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
+				"If the database is suspended on the primary too, resume it there first: " +
+					"until then the primary sends nothing.",
 			},
 		},
 		{
-			Code: "MSSQL3006", Name: "DatabasesMissing", Title: "Databases missing on replicas", Summary: "A database in spec.databases is not in the group on every replica yet.",
-			Look: []string{"See the progress of seeding: kubectl mssql status NAME"}, Do: []string{"Follow the message."},
+			Code:    "MSSQL3006",
+			Name:    "DatabasesMissing",
+			Title:   "Databases missing on replicas",
+			Summary: "A database in spec.databases is not in the group on every replica yet.",
+			Look:    []string{"See the progress of seeding: kubectl mssql status NAME"},
+			Do:      []string{"Follow the message."},
 		},
 		{
-			Code: "MSSQL3007", Name: "ReplicasMissing", Title: "Replica missing", Summary: "A replica has no pod, or does not respond.",
-			Look: []string{"kubectl mssql status NAME -w", "kubectl mssql events NAME"}, Do: []string{"Follow the message. Often the replica is still starting."},
+			Code:    "MSSQL3007",
+			Name:    "ReplicasMissing",
+			Title:   "Replica missing",
+			Summary: "A replica has no pod, or does not respond.",
+			Look:    []string{"kubectl mssql status NAME -w", "kubectl mssql events NAME"},
+			Do:      []string{"Follow the message. Often the replica is still starting."},
 		},
 		{
-			Code: "MSSQL3008", Name: "ReplicasBehind", Title: "Replica not synchronized", Summary: "A replica responds, but its databases are not synchronized yet, or it gets no readers because it is further behind than readOnlyListener.maxLagSeconds.",
-			Look: []string{"kubectl mssql status NAME -w"}, Do: []string{"Usually no action is needed: the replica catches up. If it stays behind, check its network, disk and processors."},
+			Code:  "MSSQL3008",
+			Name:  "ReplicasBehind",
+			Title: "Replica not synchronized",
+			Summary: "A replica responds, but its databases are not synchronized yet, or it gets no readers because " +
+				"it is further behind than readOnlyListener.maxLagSeconds.",
+			Look: []string{"kubectl mssql status NAME -w"},
+			Do: []string{
+				"Usually no action is needed: the replica catches up. If it stays behind, check its network, " +
+					"disk and processors.",
+			},
 		},
 		{
-			Code: "MSSQL3009", Name: "ReplicaFenced", Title: "Replica fenced",
-			Summary: "A user fenced the replica: its server is stopped and cannot be promoted, and the primary cannot truncate its transaction log until the replica is back.", Look: nil,
-			Do: []string{"Unfence the replica: kubectl mssql fence off NAME REPLICA"},
+			Code:  "MSSQL3009",
+			Name:  "ReplicaFenced",
+			Title: "Replica fenced",
+			Summary: "A user fenced the replica: its server is stopped and cannot be promoted, " +
+				"and the primary cannot truncate its transaction log until the replica is back.",
+			Look: nil,
+			Do:   []string{"Unfence the replica: kubectl mssql fence off NAME REPLICA"},
 		},
 		{
-			Code: "MSSQL3010", Name: "DatabaseUnusable", Title: "Database not usable", Summary: "A database on a primary or an instance is SUSPECT, RECOVERY_PENDING or EMERGENCY, or one of a group is OFFLINE.",
+			Code:  "MSSQL3010",
+			Name:  "DatabaseUnusable",
+			Title: "Database not usable",
+			Summary: "A database on a primary or an instance is SUSPECT, RECOVERY_PENDING or EMERGENCY, " +
+				"or one of a group is OFFLINE.",
 			Look: []string{"kubectl mssql logs NAME REPLICA --errorlog"},
-			Do:   []string{"Find the cause in SQL Server's error log: a full disk, a missing file, a damaged page. If the database cannot be repaired, restore it from a backup."},
+			Do: []string{
+				"Find the cause in SQL Server's error log: a full disk, a missing file, a damaged page. " +
+					"If the database cannot be repaired, restore it from a backup.",
+			},
 		},
 		{
-			Code: "MSSQL3011", Name: "JoinNeedsConsent", Title: "Large database waiting for approval",
-			Summary: "A database in spec.databases is larger than 1 GiB. While it is seeded, the whole group cannot fail over without data loss, so a person must start it.",
-			Look:    []string{"See its size and how long seeding takes: kubectl mssql status NAME"},
+			Code:  "MSSQL3011",
+			Name:  "JoinNeedsConsent",
+			Title: "Large database waiting for approval",
+			Summary: "A database in spec.databases is larger than 1 GiB. While it is seeded, " +
+				"the whole group cannot fail over without data loss, so a person must start it.",
+			Look: []string{"See its size and how long seeding takes: kubectl mssql status NAME"},
 			Do: []string{
 				"At a quiet time, run the statement in the message on the primary.",
 				"To leave the database outside the group, remove it from spec.databases.",
 			},
 		},
 		{
-			Code: "MSSQL3012", Name: "CopyInTheWay", Title: "Database name taken on a replica",
-			Summary: "A replica already has another database of that name outside the group, so the group's database cannot be seeded there.",
-			Look:    []string{"Look at that database on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
+			Code:  "MSSQL3012",
+			Name:  "CopyInTheWay",
+			Title: "Database name taken on a replica",
+			Summary: "A replica already has another database of that name outside the group, " +
+				"so the group's database cannot be seeded there.",
+			Look: []string{
+				"Look at that database on the replica in the message: kubectl mssql sql NAME --replica REPLICA",
+			},
 			Do: []string{
 				"If you need nothing in it, run DROP DATABASE on that replica. Seeding then starts by itself.",
 				"If you need it, rename it there with ALTER DATABASE … MODIFY NAME = …",
-				"If a forced failover lost commits that may be in it, save what you need from it, then rebuild the replica: kubectl mssql reinit NAME REPLICA",
+				"If a forced failover lost commits that may be in it, save what you need from it, " +
+					"then rebuild the replica: kubectl mssql reinit NAME REPLICA",
 			},
 		},
 		{
-			Code: "MSSQL3013", Name: "OnPrimaryOnly", Title: "Database on the primary only",
+			Code:    "MSSQL3013",
+			Name:    "OnPrimaryOnly",
+			Title:   "Database on the primary only",
 			Summary: "A database on the primary is not in the group: after a failover it is missing.",
 			Look:    []string{"kubectl mssql database list NAME"},
 			Do: []string{
@@ -357,18 +598,35 @@ func replicas() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL3014", Name: "Joining", Title: "Database joining the group", Summary: "A database is being added to the group, or copied to a replica.",
-			Look: []string{"kubectl mssql status NAME -w"}, Do: []string{"No action is needed: it finishes by itself."},
+			Code:    "MSSQL3014",
+			Name:    "Joining",
+			Title:   "Database joining the group",
+			Summary: "A database is being added to the group, or copied to a replica.",
+			Look:    []string{"kubectl mssql status NAME -w"},
+			Do:      []string{"No action is needed: it finishes by itself."},
 		},
 		{
-			Code: "MSSQL3015", Name: "Removed", Title: "Database removed from the group", Summary: "A person removed the database from the group. It stays outside until a person adds it.",
-			Look: []string{"kubectl mssql database list NAME"},
-			Do:   []string{"To add it again: kubectl mssql database add NAME DATABASE", "If it belongs on one server only, add its name to spec.ignoredDatabases."},
+			Code:    "MSSQL3015",
+			Name:    "Removed",
+			Title:   "Database removed from the group",
+			Summary: "A person removed the database from the group. It stays outside until a person adds it.",
+			Look:    []string{"kubectl mssql database list NAME"},
+			Do: []string{
+				"To add it again: kubectl mssql database add NAME DATABASE",
+				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
+			},
 		},
 		{
-			Code: "MSSQL3016", Name: "Dropped", Title: "Database or login dropped",
-			Summary: "A database in the spec existed and is not on the primary now: a person dropped it, or it was outside the group when the primary changed. The operator does not create an empty one in its place. The same goes for a login.",
-			Look:    []string{"kubectl mssql database list NAME", "Look for it on the other replicas: kubectl mssql sql NAME --replica REPLICA"},
+			Code:  "MSSQL3016",
+			Name:  "Dropped",
+			Title: "Database or login dropped",
+			Summary: "A database in the spec existed and is not on the primary now: a person dropped it, " +
+				"or it was outside the group when the primary changed. The operator does not create an empty one in " +
+				"its place. The same goes for a login.",
+			Look: []string{
+				"kubectl mssql database list NAME",
+				"Look for it on the other replicas: kubectl mssql sql NAME --replica REPLICA",
+			},
 			Do: []string{
 				"If it is not needed, remove it from the spec, or delete its SQLServerDatabase.",
 				"If it is on another replica, back it up there and restore it on the primary.",
@@ -378,54 +636,98 @@ func replicas() []Entry {
 			},
 		},
 		{
-			Code: "MSSQL3017", Name: "Conflict", Title: "Defined twice", Summary: "Two SQLServerDatabase objects name the same database, or two SQLServerLogin objects the same login. The older one counts.",
-			Look: []string{"kubectl get sqldb,sqllogin"}, Do: []string{"Delete one of them. The database or login stays."},
+			Code:  "MSSQL3017",
+			Name:  "Conflict",
+			Title: "Defined twice",
+			Summary: "Two SQLServerDatabase objects name the same database, or two SQLServerLogin objects the same " +
+				"login. The older one counts.",
+			Look: []string{"kubectl get sqldb,sqllogin"},
+			Do:   []string{"Delete one of them. The database or login stays."},
 		},
 		{
-			Code: "MSSQL3018", Name: "InUse", Title: "Database or login in use",
-			Summary: "A database or login is to be dropped, but sessions still use it, the database has an encryption scan, " +
+			Code:  "MSSQL3018",
+			Name:  "InUse",
+			Title: "Database or login in use",
+			Summary: "A database or login is to be dropped, but sessions still use it, " +
+				"the database has an encryption scan, " +
 				"or the login owns a database.",
 			Look: []string{"kubectl mssql sql NAME -Q sp_who2"},
-			Do:   []string{"Stop the applications that use it; then it is dropped.", "To keep it, set deletionPolicy to Retain: kubectl patch sqldb DATABASE --type merge -p '{\"spec\":{\"deletionPolicy\":\"Retain\"}}'"},
+			Do: []string{
+				"Stop the applications that use it; then it is dropped.",
+				"To keep it, set deletionPolicy to Retain: kubectl patch sqldb DATABASE --type merge -p " +
+					"'{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
+			},
 		},
 		{
-			Code: "MSSQL3019", Name: "ServerUnavailable", Title: "Server unavailable", Summary: "The server of a database or login has no primary now, or does not respond.",
-			Look: []string{"kubectl mssql status NAME"}, Do: []string{"Follow the status. The operator continues when the server responds."},
-		},
-		{
-			Code: "MSSQL3020", Name: "HistoryUnknown", Title: "Database history unknown",
-			Summary: "A declared database is not on the primary, and a replica does not respond that may have it outside the group, or may know that a person dropped it. Or the database existed before and the servers have no record of it, because they were recreated on empty volumes.",
+			Code:    "MSSQL3019",
+			Name:    "ServerUnavailable",
+			Title:   "Server unavailable",
+			Summary: "The server of a database or login has no primary now, or does not respond.",
 			Look:    []string{"kubectl mssql status NAME"},
-			Do:      []string{"Bring that replica back: then the database is created.", "On new servers, restore the database from a backup.", "To create it now: kubectl mssql database add NAME DATABASE"},
+			Do:      []string{"Follow the status. The operator continues when the server responds."},
 		},
 		{
-			Code: "MSSQL3023", Name: "OnAnotherReplica", Title: "Database on another replica only",
-			Summary: "A declared database is not on the primary, and another replica has one of that name outside the group. It was probably created while that replica was the primary. The operator creates no empty one beside it.",
-			Look:    []string{"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
+			Code:  "MSSQL3020",
+			Name:  "HistoryUnknown",
+			Title: "Database history unknown",
+			Summary: "A declared database is not on the primary, and a replica does not respond that may have it " +
+				"outside the group, or may know that a person dropped it. " +
+				"Or the database existed before and the servers have no record of it, because they were recreated on " +
+				"empty volumes.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"Bring that replica back: then the database is created.",
+				"On new servers, restore the database from a backup.",
+				"To create it now: kubectl mssql database add NAME DATABASE",
+			},
+		},
+		{
+			Code:  "MSSQL3023",
+			Name:  "OnAnotherReplica",
+			Title: "Database on another replica only",
+			Summary: "A declared database is not on the primary, and another replica has one of that name outside " +
+				"the group. It was probably created while that replica was the primary. " +
+				"The operator creates no empty one beside it.",
+			Look: []string{"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
 			Do: []string{
 				"To keep it, make that replica the primary: kubectl mssql failover NAME --to REPLICA",
 				"Then add it to the group: kubectl mssql database add NAME DATABASE",
-				"If you do not need it, run DROP DATABASE on that replica, or rename it there with ALTER DATABASE … MODIFY NAME = … The new database is then created within a minute.",
+				"If you do not need it, run DROP DATABASE on that replica, or rename it there with ALTER DATABASE … " +
+					"MODIFY NAME = … The new database is then created within a minute.",
 			},
 		},
 		{
-			Code: "MSSQL3022", Name: "NoSpace", Title: "No room for a backup",
-			Summary: "A database needs a backup before it joins the group, and the data volume has no room for it. The message has the sizes.",
-			Look:    []string{"See the volumes: kubectl mssql status NAME -v"},
+			Code:  "MSSQL3022",
+			Name:  "NoSpace",
+			Title: "No room for a backup",
+			Summary: "A database needs a backup before it joins the group, and the data volume has no room for it. " +
+				"The message has the sizes.",
+			Look: []string{"See the volumes: kubectl mssql status NAME -v"},
 			Do: []string{
 				"Grow the volumes: kubectl mssql resize NAME --storage SIZE",
-				"Or take a full backup of the database to another place, not COPY_ONLY. The operator then needs no backup of its own.",
+				"Or take a full backup of the database to another place, not COPY_ONLY. " +
+					"The operator then needs no backup of its own.",
 			},
 		},
 		{
-			Code: "MSSQL3021", Name: "LogBackupMissing", Title: "No log backups",
-			Summary: "The transaction log of a database grows, because only a log backup truncates it (log_reuse_wait_desc = LOG_BACKUP). When the volume is full, writes fail (Msg 9002). The percentage is what was written since the last log backup, of the volume.",
-			Look:    []string{"See the latest backups: kubectl mssql sql NAME -Q \"SELECT database_name, type, MAX(backup_finish_date) FROM msdb.dbo.backupset GROUP BY database_name, type\""},
+			Code:  "MSSQL3021",
+			Name:  "LogBackupMissing",
+			Title: "No log backups",
+			Summary: "The transaction log of a database grows, because only a log backup truncates it " +
+				"(log_reuse_wait_desc = LOG_BACKUP). When the volume is full, writes fail (Msg 9002). " +
+				"The percentage is what was written since the last log backup, of the volume.",
+			Look: []string{
+				"See the latest backups: kubectl mssql sql NAME -Q \"SELECT database_name, type, " +
+					"MAX(backup_finish_date) FROM msdb.dbo.backupset GROUP BY database_name, type\"",
+			},
 			Do: []string{
-				"If the operator takes the backups, fix what `kubectl mssql status NAME` says about them. A BACKUP LOG of your own would leave a hole in them.",
+				"If the operator takes the backups, fix what `kubectl mssql status NAME` says about them. " +
+					"A BACKUP LOG of your own would leave a hole in them.",
 				"Otherwise schedule log backups to a place outside the volume, and take one now with BACKUP LOG.",
 				"If there is no time for that, grow the volumes first: kubectl mssql resize NAME --storage SIZE",
-				"If you never want to restore the database to a point in time: on a standalone instance, run ALTER DATABASE … SET RECOVERY SIMPLE. In a group you still need log backups, because it takes no database in that model.",
+				"If you never want to restore the database to a point in time: on a standalone instance, " +
+					"run ALTER DATABASE … SET RECOVERY SIMPLE. In a group you still need log backups, " +
+					"because it takes no database in that model.",
 			},
 		},
 	}

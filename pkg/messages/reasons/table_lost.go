@@ -5,33 +5,53 @@ func lostVolumes() []Entry {
 	const rebuild = "kubectl mssql reinit NAME REPLICA"
 	return []Entry{
 		{
-			Code: "MSSQL3190", Name: "VolumeLost", Title: "A volume is lost",
-			Summary: "A PVC was deleted, its PersistentVolume no longer exists, or the volume was local to a node that is gone. A replica is seeded again from the primary. " +
+			Code:  "MSSQL3190",
+			Name:  "VolumeLost",
+			Title: "A volume is lost",
+			Summary: "A PVC was deleted, its PersistentVolume no longer exists, or the volume was local to a node " +
+				"that is gone. A replica is seeded again from the primary. " +
 				"The operator never starts an instance, or a group of which no copy is left, on empty volumes.",
 			Look: []string{"kubectl mssql status NAME", "kubectl get pvc,pv"},
 			Do: []string{
-				"If the group has a primary, and the machine of a node that is gone is off, rebuild the replica: " + rebuild,
-				"If no copy is left, look for the old PersistentVolumes: with reclaimPolicy Retain they are Released and have all data. docs/tasks/rebuild-a-replica.md shows how to use them again.",
-				"Otherwise restore a backup with the command in the message. To keep the name instead, delete the resource and its remaining PVCs, and apply its manifest with spec.restoreFrom.",
+				"If the group has a primary, and the machine of a node that is gone is off, rebuild the replica: " +
+					rebuild,
+				"If no copy is left, look for the old PersistentVolumes: with reclaimPolicy Retain they are Released " +
+					"and have all data. docs/tasks/rebuild-a-replica.md shows how to use them again.",
+				"Otherwise restore a backup with the command in the message. To keep the name instead, " +
+					"delete the resource and its remaining PVCs, and apply its manifest with spec.restoreFrom.",
 				"To start empty on purpose, delete the resource and its remaining PVCs, and create it again.",
-				"If the only copy is on a PVC that is being deleted, do not stop its pod before you have a backup: kubectl mssql backup create NAME",
+				"If the only copy is on a PVC that is being deleted, do not stop its pod before you have a backup: " +
+					"kubectl mssql backup create NAME",
 			},
 		},
 		{
-			Code: "MSSQL3191", Name: "VolumeDamaged", Title: "A secondary has a damaged database",
-			Summary: "A database on a secondary is SUSPECT, or SQL Server has recorded pages there that it could not read and has not repaired. " +
-				"The cause is usually the disk. After a failover to this replica, applications would get the damaged copy.",
-			Look: []string{"kubectl mssql logs NAME REPLICA --errorlog", "Run DBCC CHECKDB on the primary, to be sure that its copy is intact."},
+			Code:  "MSSQL3191",
+			Name:  "VolumeDamaged",
+			Title: "A secondary has a damaged database",
+			Summary: "A database on a secondary is SUSPECT, or SQL Server has recorded pages there that it could not " +
+				"read and has not repaired. " +
+				"The cause is usually the disk. After a failover to this replica, " +
+				"applications would get the damaged copy.",
+			Look: []string{
+				"kubectl mssql logs NAME REPLICA --errorlog",
+				"Run DBCC CHECKDB on the primary, to be sure that its copy is intact.",
+			},
 			Do: []string{
 				"Rebuild the replica on a new volume: " + rebuild,
-				"If the error was transient and DBCC CHECKDB finds nothing on that replica, delete the rows from msdb.dbo.suspect_pages there.",
+				"If the error was transient and DBCC CHECKDB finds nothing on that replica, " +
+					"delete the rows from msdb.dbo.suspect_pages there.",
 			},
 		},
 		{
-			Code: "MSSQL3192", Name: "VolumeReplaced", Title: "A lost volume is replaced",
-			Summary: "The operator has deleted the PVC of a lost volume, or gives a replica an empty volume. The replica is seeded from the primary, and cannot be promoted until it has caught up.",
-			Look:    []string{"kubectl mssql status NAME"},
-			Do:      []string{"With reclaimPolicy Retain the old PersistentVolume stays. Delete it when the replica is synchronized."},
+			Code:  "MSSQL3192",
+			Name:  "VolumeReplaced",
+			Title: "A lost volume is replaced",
+			Summary: "The operator has deleted the PVC of a lost volume, or gives a replica an empty volume. " +
+				"The replica is seeded from the primary, and cannot be promoted until it has caught up.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"With reclaimPolicy Retain the old PersistentVolume stays. Delete it when the replica is synchronized.",
+			},
 		},
 	}
 }

@@ -5,19 +5,33 @@ func pods() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 	return []Entry{
 		{
-			Code: "MSSQL1060", Name: "PodRefused", Title: "New pod would be rejected",
-			Summary: "The API server rejected a dry run of the new pod, for example because of a quota, Pod Security or a missing RuntimeClass. The operator keeps the running pods.", Look: status,
-			Do: []string{"Correct the spec or the policy that the message names. The rollout then continues by itself."},
+			Code:  "MSSQL1060",
+			Name:  "PodRefused",
+			Title: "New pod would be rejected",
+			Summary: "The API server rejected a dry run of the new pod, for example because of a quota, " +
+				"Pod Security or a missing RuntimeClass. The operator keeps the running pods.",
+			Look: status,
+			Do: []string{
+				"Correct the spec or the policy that the message names. The rollout then continues by itself.",
+			},
 		},
 		{
-			Code: "MSSQL1061", Name: "ObjectMissing", Title: "ConfigMap or PVC missing",
-			Summary: "A ConfigMap, one of its keys, or a PVC in envFrom or additionalVolumes does not exist. The operator keeps the running pods, and creates no new ones.", Look: status,
-			Do: []string{"Create the object, or remove it from the spec."},
+			Code:  "MSSQL1061",
+			Name:  "ObjectMissing",
+			Title: "ConfigMap or PVC missing",
+			Summary: "A ConfigMap, one of its keys, or a PVC in envFrom or additionalVolumes does not exist. " +
+				"The operator keeps the running pods, and creates no new ones.",
+			Look: status,
+			Do:   []string{"Create the object, or remove it from the spec."},
 		},
 		{
-			Code: "MSSQL1062", Name: "RotationRefused", Title: "Password not rotated",
-			Summary: "The operator did not change the password of its login, and the old one stays valid. The message names the cause.", Look: status,
-			Do: []string{"Follow the message, then run the command again: kubectl mssql rotate password NAME"},
+			Code:  "MSSQL1062",
+			Name:  "RotationRefused",
+			Title: "Password not rotated",
+			Summary: "The operator did not change the password of its login, and the old one stays valid. " +
+				"The message names the cause.",
+			Look: status,
+			Do:   []string{"Follow the message, then run the command again: kubectl mssql rotate password NAME"},
 		},
 	}
 }

@@ -3,49 +3,83 @@ package reasons
 // recovery: restoring a whole group or instance. Codes from 3090 to 3099.
 func recovery() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
-	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. Its volumes have no data yet, and can stay."
+	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +
+		"Its volumes have no data yet, and can stay."
 	return []Entry{
 		{
-			Code: "MSSQL3090", Name: "RestoringServer", Title: "A server is being restored",
-			Summary: "The operator is restoring the logins, databases and jobs that spec.restoreFrom names. Until that ends, clients are not routed to the server, and no group, database, login or backup is created. After a restart of the operator or the pod the restore continues.",
-			Look:    follow,
-			Do:      []string{"Wait.", "To stop and use the databases that are complete, remove spec.restoreFrom."},
+			Code:  "MSSQL3090",
+			Name:  "RestoringServer",
+			Title: "A server is being restored",
+			Summary: "The operator is restoring the logins, databases and jobs that spec.restoreFrom names. " +
+				"Until that ends, clients are not routed to the server, and no group, database, " +
+				"login or backup is created. After a restart of the operator or the pod the restore continues.",
+			Look: follow,
+			Do:   []string{"Wait.", "To stop and use the databases that are complete, remove spec.restoreFrom."},
 		},
 		{
-			Code: "MSSQL3091", Name: "ServerRestoreBlocked", Title: "A server cannot be restored",
-			Summary: "The store, the archive, the time or the recovery key in spec.restoreFrom cannot be used, or the volume is too small. The message says which. The operator checks again every 20 seconds.",
-			Look:    []string{"kubectl mssql status NAME", "See what the store has: kubectl mssql backup list --store URL"},
-			Do:      []string{"Correct the Secret or the size of the volume. The restore then starts by itself.", recreate},
-		},
-		{
-			Code: "MSSQL3092", Name: "NewerArchive", Title: "The store has newer backups of this server",
-			Summary: "A server with this name and namespace has written a newer archive than the one in spec.restoreFrom. That is so when the field has stayed in a manifest since an earlier restore. The operator waits instead of going back to that day.",
-			Look:    []string{"Compare the archives: kubectl mssql backup list --store URL"},
+			Code:  "MSSQL3091",
+			Name:  "ServerRestoreBlocked",
+			Title: "A server cannot be restored",
+			Summary: "The store, the archive, the time or the recovery key in spec.restoreFrom cannot be used, " +
+				"or the volume is too small. The message says which. The operator checks again every 20 seconds.",
+			Look: []string{
+				"kubectl mssql status NAME",
+				"See what the store has: kubectl mssql backup list --store URL",
+			},
 			Do: []string{
-				"To restore the newer archive, delete the resource and create it again with that archive in spec.restoreFrom.",
-				"To restore the older one: kubectl annotate sqlag NAME kubectl-mssql.io/ignore-newer-archive=NEWER-ARCHIVE",
+				"Correct the Secret or the size of the volume. The restore then starts by itself.",
+				recreate,
 			},
 		},
 		{
-			Code: "MSSQL3093", Name: "RestoreIncomplete", Title: "Some databases of a server are not restored",
-			Summary: "All other databases are restored, and the server stays closed until a person decides. status.restore.databases says why each one has failed. One that lacks space, a file or a certificate starts by itself once that is there.",
-			Look:    follow,
+			Code:  "MSSQL3092",
+			Name:  "NewerArchive",
+			Title: "The store has newer backups of this server",
+			Summary: "A server with this name and namespace has written a newer archive than the one in " +
+				"spec.restoreFrom. That is so when the field has stayed in a manifest since an earlier restore. " +
+				"The operator waits instead of going back to that day.",
+			Look: []string{"Compare the archives: kubectl mssql backup list --store URL"},
+			Do: []string{
+				"To restore the newer archive, delete the resource and create it again with that archive in " +
+					"spec.restoreFrom.",
+				"To restore the older one: " +
+					"kubectl annotate sqlag NAME kubectl-mssql.io/ignore-newer-archive=NEWER-ARCHIVE",
+			},
+		},
+		{
+			Code:  "MSSQL3093",
+			Name:  "RestoreIncomplete",
+			Title: "Some databases of a server are not restored",
+			Summary: "All other databases are restored, and the server stays closed until a person decides. " +
+				"status.restore.databases says why each one has failed. One that lacks space, " +
+				"a file or a certificate starts by itself once that is there.",
+			Look: follow,
 			Do: []string{
 				"To try again, remove the cause and delete the pod of the first replica. Restored databases are kept.",
-				"To continue without these databases, remove spec.restoreFrom. No empty database is created in their place.",
+				"To continue without these databases, remove spec.restoreFrom. " +
+					"No empty database is created in their place.",
 			},
 		},
 		{
-			Code: "MSSQL3094", Name: "RestoreSkipped", Title: "Nothing was restored",
-			Summary: "The volumes had data when the resource was created, or spec.restoreFrom was removed before the restore began. The operator never restores over data.",
-			Look:    follow,
-			Do:      []string{"If you want the data on the volumes, nothing is needed.", "To restore all the same, create a resource with another name."},
+			Code:  "MSSQL3094",
+			Name:  "RestoreSkipped",
+			Title: "Nothing was restored",
+			Summary: "The volumes had data when the resource was created, or spec.restoreFrom was removed before the " +
+				"restore began. The operator never restores over data.",
+			Look: follow,
+			Do: []string{
+				"If you want the data on the volumes, nothing is needed.",
+				"To restore all the same, create a resource with another name.",
+			},
 		},
 		{
-			Code: "MSSQL3095", Name: "ServerRestored", Title: "A server was restored",
-			Summary: "The databases of spec.restoreFrom are restored. status.restore has the moment, and notes on what differs from the original server.",
-			Look:    follow,
-			Do:      []string{"Nothing is needed. You can remove spec.restoreFrom."},
+			Code:  "MSSQL3095",
+			Name:  "ServerRestored",
+			Title: "A server was restored",
+			Summary: "The databases of spec.restoreFrom are restored. status.restore has the moment, " +
+				"and notes on what differs from the original server.",
+			Look: follow,
+			Do:   []string{"Nothing is needed. You can remove spec.restoreFrom."},
 		},
 	}
 }

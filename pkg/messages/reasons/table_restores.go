@@ -4,43 +4,75 @@ package reasons
 func restores() []Entry {
 	return []Entry{
 		{
-			Code: "MSSQL3080", Name: "Restoring", Title: "A database is being restored",
-			Summary: "The operator is creating the database from backups, as spec.restoreFrom of its SQLServerDatabase says. No other database is changed. After a restart of the server the restore continues where it was.",
-			Look:    []string{"See the step, the bytes and the time left: kubectl get sqldb OBJECT -o yaml"},
-			Do:      []string{"Wait. To follow it, run the restore command again.", "To cancel it, delete the object or remove its spec.restoreFrom. The unfinished database is dropped."},
+			Code:  "MSSQL3080",
+			Name:  "Restoring",
+			Title: "A database is being restored",
+			Summary: "The operator is creating the database from backups, as spec.restoreFrom of its " +
+				"SQLServerDatabase says. No other database is changed. " +
+				"After a restart of the server the restore continues where it was.",
+			Look: []string{"See the step, the bytes and the time left: kubectl get sqldb OBJECT -o yaml"},
+			Do: []string{
+				"Wait. To follow it, run the restore command again.",
+				"To cancel it, delete the object or remove its spec.restoreFrom. The unfinished database is dropped.",
+			},
 		},
 		{
-			Code: "MSSQL3081", Name: "RestoreBlocked", Title: "A restore cannot start",
-			Summary: "The checks before a restore have found obstacles, such as a time that no backups reach, a missing file or too little space. The message names all of them. Nothing was created, and the operator checks again twice a minute.",
-			Look:    []string{"See to which times each database can be restored: kubectl mssql backup list NAME", "See the plan: kubectl mssql restore NAME --database DATABASE --dry-run"},
+			Code:  "MSSQL3081",
+			Name:  "RestoreBlocked",
+			Title: "A restore cannot start",
+			Summary: "The checks before a restore have found obstacles, such as a time that no backups reach, " +
+				"a missing file or too little space. The message names all of them. Nothing was created, " +
+				"and the operator checks again twice a minute.",
+			Look: []string{
+				"See to which times each database can be restored: kubectl mssql backup list NAME",
+				"See the plan: kubectl mssql restore NAME --database DATABASE --dry-run",
+			},
 			Do: []string{
 				"If space is missing, enlarge the volumes: kubectl mssql resize NAME --storage SIZE",
 				"To restore to another time, remove spec.restoreFrom, and add it again with that time.",
 			},
 		},
 		{
-			Code: "MSSQL3082", Name: "RestoreFailed", Title: "A restore has failed",
-			Summary: "A restore stopped after it had started, or was canceled. The message names the step, the file and the message of SQL Server. The unfinished database was dropped, and no other database was changed. The operator does not try again by itself, and creates no empty database.",
-			Look:    []string{"kubectl get sqldb OBJECT -o yaml", "kubectl mssql logs NAME"},
+			Code:  "MSSQL3082",
+			Name:  "RestoreFailed",
+			Title: "A restore has failed",
+			Summary: "A restore stopped after it had started, or was canceled. The message names the step, " +
+				"the file and the message of SQL Server. The unfinished database was dropped, " +
+				"and no other database was changed. The operator does not try again by itself, " +
+				"and creates no empty database.",
+			Look: []string{"kubectl get sqldb OBJECT -o yaml", "kubectl mssql logs NAME"},
 			Do: []string{
-				"If a file is damaged, recover it from a version or a copy of the bucket, or choose a time that does not need it.",
+				"If a file is damaged, recover it from a version or a copy of the bucket, " +
+					"or choose a time that does not need it.",
 				"To try again: kubectl mssql restore NAME --database DATABASE",
 			},
 		},
 		{
-			Code: "MSSQL3083", Name: "DatabaseExists", Title: "The name for a restore is taken",
-			Summary: "A replica already has a database with the name that a restore was to create. The operator never overwrites a database. It does not start this restore later either, even if that database is dropped.",
-			Look:    []string{"kubectl mssql database list NAME"},
+			Code:  "MSSQL3083",
+			Name:  "DatabaseExists",
+			Title: "The name for a restore is taken",
+			Summary: "A replica already has a database with the name that a restore was to create. " +
+				"The operator never overwrites a database. It does not start this restore later either, " +
+				"even if that database is dropped.",
+			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
-				"To use the existing database as it is, remove spec.restoreFrom or spec.importFrom from the SQLServerDatabase.",
+				"To use the existing database as it is, remove spec.restoreFrom or spec.importFrom from the " +
+					"SQLServerDatabase.",
 				"To restore beside it: kubectl mssql restore NAME --database DATABASE --new-name OTHER",
 			},
 		},
 		{
-			Code: "MSSQL3084", Name: "Replacing", Title: "A database is being replaced from its backups",
-			Summary: "The operator restores the database under another name, and then exchanges the names. Until that swap the live database works as before. Afterwards the old one stays read-only, and the restored one joins the group.",
-			Look:    []string{"See status.step and status.replacement: kubectl get sqldb OBJECT -o yaml"},
-			Do:      []string{"Wait. To follow it, run the restore command again.", "To cancel it before the swap: kubectl annotate sqldb OBJECT kubectl-mssql.io/request-"},
+			Code:  "MSSQL3084",
+			Name:  "Replacing",
+			Title: "A database is being replaced from its backups",
+			Summary: "The operator restores the database under another name, and then exchanges the names. " +
+				"Until that swap the live database works as before. Afterwards the old one stays read-only, " +
+				"and the restored one joins the group.",
+			Look: []string{"See status.step and status.replacement: kubectl get sqldb OBJECT -o yaml"},
+			Do: []string{
+				"Wait. To follow it, run the restore command again.",
+				"To cancel it before the swap: kubectl annotate sqldb OBJECT kubectl-mssql.io/request-",
+			},
 		},
 	}
 }

@@ -10,24 +10,29 @@ import (
 func rules() []Entry {
 	text := [...]struct{ title, summary, do string }{
 		{
-			title:   "Lease updates are compare-and-swap",
-			summary: "Every role change updates the Lease with compare-and-swap; on a conflict, the controller stops and re-reads it.",
-			do:      "No action needed: another controller was faster.",
+			title: "Lease updates are compare-and-swap",
+			summary: "Every role change updates the Lease with compare-and-swap; on a conflict, " +
+				"the controller stops and re-reads it.",
+			do: "No action needed: another controller was faster.",
 		},
 		{
-			title:   "Operations have a deadline",
-			summary: "Every switchover and failover has a deadline. After it, any controller can complete or cancel the operation.",
-			do:      "No action needed: another controller takes the operation over.",
+			title: "Operations have a deadline",
+			summary: "Every switchover and failover has a deadline. After it, any controller can complete or cancel " +
+				"the operation.",
+			do: "No action needed: another controller takes the operation over.",
 		},
 		{
-			title:   "A restarted server has lost its authority",
-			summary: "A server that restarted cannot write as the primary until the operator grants it the Lease again.",
-			do:      "No action needed: the operator grants it the Lease or promotes another replica.",
+			title: "A restarted server has lost its authority",
+			summary: "A server that restarted cannot write as the primary until the operator grants it " +
+				"the Lease again.",
+			do: "No action needed: the operator grants it the Lease or promotes another replica.",
 		},
 		{
-			title:   "An outdated Lease proves nothing",
-			summary: "A Lease that is missing, older than one that the instance managers have already seen, or of another resource allows no server to write.",
-			do:      "Do not restore Leases from backups. The operator recreates the Lease when SQL Server itself reports a primary.",
+			title: "An outdated Lease proves nothing",
+			summary: "A Lease that is missing, older than one that the instance managers have already seen, " +
+				"or of another resource allows no server to write.",
+			do: "Do not restore Leases from backups. The operator recreates the Lease when SQL Server itself " +
+				"reports a primary.",
 		},
 		{
 			title:   "Role changes expire",
@@ -40,39 +45,51 @@ func rules() []Entry {
 			do:      "Check the time synchronization of that node.",
 		},
 		{
-			title:   "A primary without authority is stopped",
-			summary: "If a primary can no longer prove that it holds the Lease, it is stopped before another replica can be promoted.",
-			do:      "See why it lost the Lease: kubectl mssql logs NAME REPLICA",
+			title: "A primary without authority is stopped",
+			summary: "If a primary can no longer prove that it holds the Lease, it is stopped before another replica " +
+				"can be promoted.",
+			do: "See why it lost the Lease: kubectl mssql logs NAME REPLICA",
 		},
 		{
-			title:   "Proof that a server has stopped",
-			summary: "A server counts as stopped only if its container is reported as terminated, a later server has locked its volume, its node has restarted, or its node has the out-of-service taint and is not Ready. No response is no proof.",
-			do:      "If a node is certainly powered off: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\n" + nodeGone,
+			title: "Proof that a server has stopped",
+			summary: "A server counts as stopped only if its container is reported as terminated, " +
+				"a later server has locked its volume, its node has restarted, or its node has the out-of-service " +
+				"taint and is not Ready. No response is no proof.",
+			do: "If a node is certainly powered off: " +
+				"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\n" + nodeGone,
 		},
 		{
-			title:   "Old primaries are fenced first",
-			summary: "Before a promotion, every earlier primary must be confirmed stopped or demoted, or its write lease must have expired.",
-			do:      "No action needed: the wait ends by itself, and at once when the old primary is confirmed stopped.",
+			title: "Old primaries are fenced first",
+			summary: "Before a promotion, every earlier primary must be confirmed stopped or demoted, " +
+				"or its write lease must have expired.",
+			do: "No action needed: the wait ends by itself, and at once when the old primary is " +
+				"confirmed stopped.",
 		},
 		{
-			title:   "The candidate is chosen twice",
-			summary: "The operator chooses the candidate before the old primary is fenced, and again right before the promotion.",
-			do:      "No action needed: the better candidate is promoted.",
+			title: "The candidate is chosen twice",
+			summary: "The operator chooses the candidate before the old primary is fenced, " +
+				"and again right before the promotion.",
+			do: "No action needed: the better candidate is promoted.",
 		},
 		{
-			title:   "Secondaries are detached first",
-			summary: "If the old primary is not confirmed stopped, enough secondaries must be detached from it before a promotion.",
-			do:      "Bring the named replica back.",
+			title: "Secondaries are detached first",
+			summary: "If the old primary is not confirmed stopped, enough secondaries must be detached from it " +
+				"before a promotion.",
+			do: "Bring the named replica back.",
 		},
 		{
-			title:   "Which replica can be promoted",
-			summary: "A candidate must commit synchronously, have failoverMode Automatic, not be fenced, be on its own volume, and be synchronized with the last primary. It must have the newest configuration, and no other replica may be ahead of it in any database.",
-			do:      "Wait until the replica is synchronized, or remove the cause that excludes it. To see the cause: kubectl mssql failover NAME --dry-run",
+			title: "Which replica can be promoted",
+			summary: "A candidate must commit synchronously, have failoverMode Automatic, not be fenced, " +
+				"be on its own volume, and be synchronized with the last primary. " +
+				"It must have the newest configuration, and no other replica may be ahead of it in any database.",
+			do: "Wait until the replica is synchronized, or remove the cause that excludes it. " +
+				"To see the cause: kubectl mssql failover NAME --dry-run",
 		},
 		{
-			title:   "Quorum for a promotion",
-			summary: "Enough synchronous replicas must respond to prove that the candidate has every acknowledged commit.",
-			do:      "Bring back one of the replicas that do not respond.",
+			title: "Quorum for a promotion",
+			summary: "Enough synchronous replicas must respond to prove that the candidate has every " +
+				"acknowledged commit.",
+			do: "Bring back one of the replicas that do not respond.",
 		},
 		{
 			title:   "Fewer required secondaries: recorded first",
@@ -80,9 +97,10 @@ func rules() []Entry {
 			do:      "No action needed.",
 		},
 		{
-			title:   "More required secondaries: recorded last",
-			summary: "When commits must wait for more secondaries, the higher number is recorded in the Lease after SQL Server applies it.",
-			do:      "No action needed.",
+			title: "More required secondaries: recorded last",
+			summary: "When commits must wait for more secondaries, the higher number is recorded in the Lease after " +
+				"SQL Server applies it.",
+			do: "No action needed.",
 		},
 		{
 			title:   "New synchronous replica: recorded first",
@@ -90,9 +108,10 @@ func rules() []Entry {
 			do:      "No action needed.",
 		},
 		{
-			title:   "Removed synchronous replica: recorded last",
-			summary: "A replica that is no longer synchronous is removed from the Lease after it has left the group and enough of the others are synchronized.",
-			do:      "No action needed.",
+			title: "Removed synchronous replica: recorded last",
+			summary: "A replica that is no longer synchronous is removed from the Lease after it has left the group " +
+				"and enough of the others are synchronized.",
+			do: "No action needed.",
 		},
 		{
 			title:   "Records count only when confirmed",
@@ -102,17 +121,20 @@ func rules() []Entry {
 		{
 			title:   "A lower number on the server is recorded",
 			summary: "If SQL Server waits for fewer secondaries than the Lease records, the record is lowered first.",
-			do:      "Do not change REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT with T-SQL. Use spec.requiredSynchronizedSecondariesToCommit.",
+			do: "Do not change REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT with T-SQL. " +
+				"Use spec.requiredSynchronizedSecondariesToCommit.",
 		},
 		{
-			title:   "A switchover needs a synchronized target",
-			summary: "A switchover continues only if the target has every configuration change and every acknowledged commit.",
-			do:      "Wait until the target is synchronized, then send the request again.",
+			title: "A switchover needs a synchronized target",
+			summary: "A switchover continues only if the target has every configuration change and every " +
+				"acknowledged commit.",
+			do: "Wait until the target is synchronized, then send the request again.",
 		},
 		{
-			title:   "An aborted switchover fences its target",
-			summary: "When a switchover is aborted, its target is fenced before any replica is promoted, as after a failover.",
-			do:      "No action needed: the operator promotes the old primary again, or the best candidate.",
+			title: "An aborted switchover fences its target",
+			summary: "When a switchover is aborted, its target is fenced before any replica is promoted, " +
+				"as after a failover.",
+			do: "No action needed: the operator promotes the old primary again, or the best candidate.",
 		},
 		{
 			title:   "Instance managers stop supporting the old primary",
@@ -123,7 +145,13 @@ func rules() []Entry {
 	out := make([]Entry, 0, len(text))
 	for i, t := range text {
 		n := i + 1
-		out = append(out, Entry{Code: fmt.Sprintf("MSSQL90%02d", n), Name: fmt.Sprintf("R%d", n), Title: t.title, Summary: t.summary, Do: strings.Split(t.do, "\n")})
+		out = append(out, Entry{
+			Code:    fmt.Sprintf("MSSQL90%02d", n),
+			Name:    fmt.Sprintf("R%d", n),
+			Title:   t.title,
+			Summary: t.summary,
+			Do:      strings.Split(t.do, "\n"),
+		})
 	}
 	return out
 }
@@ -132,21 +160,40 @@ func rules() []Entry {
 func plugin() []Entry {
 	return []Entry{
 		{
-			Code: "MSSQL6001", Name: "NotMeasured", Title: "No measurements from a replica",
-			Summary: "The plugin cannot reach a replica's instance manager, so the replica's queues and lag are unknown.",
-			Look:    []string{"The message names the replica and the cause."},
-			Do:      []string{"Wait for the pod, or ask for the missing permission. All other values on the screen are valid."},
+			Code:  "MSSQL6001",
+			Name:  "NotMeasured",
+			Title: "No measurements from a replica",
+			Summary: "The plugin cannot reach a replica's instance manager, so the replica's queues and " +
+				"lag are unknown.",
+			Look: []string{"The message names the replica and the cause."},
+			Do: []string{
+				"Wait for the pod, or ask for the missing permission. All other values on the screen are valid.",
+			},
 		},
 		{
-			Code: "MSSQL6002", Name: "Forbidden", Title: "Permission denied", Summary: "You do not have a permission that the command needs. The message names the verb and the resource.",
+			Code:  "MSSQL6002",
+			Name:  "Forbidden",
+			Title: "Permission denied",
+			Summary: "You do not have a permission that the command needs. " +
+				"The message names the verb and the resource.",
 			Look: []string{"kubectl auth can-i VERB RESOURCE -n NAMESPACE"},
-			Do:   []string{"Ask your cluster administrator for it. The command status needs: get and list of sqlserveravailabilitygroups and sqlserverinstances, list of pods, get of pods/proxy."},
+			Do: []string{
+				"Ask your cluster administrator for it. The command status needs: " +
+					"get and list of sqlserveravailabilitygroups and sqlserverinstances, list of pods, " +
+					"get of pods/proxy.",
+			},
 		},
 		{
-			Code: "MSSQL6003", Name: "OperatorSilent", Title: "Operator not responding",
-			Summary: "No controller renews the operator's leader Lease. The status of the resources is out of date, and there is no automatic failover.",
-			Look:    []string{"kubectl mssql version", "kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql"},
-			Do:      []string{"Bring the operator back. Until then the servers keep running."},
+			Code:  "MSSQL6003",
+			Name:  "OperatorSilent",
+			Title: "Operator not responding",
+			Summary: "No controller renews the operator's leader Lease. The status of the resources is out of date, " +
+				"and there is no automatic failover.",
+			Look: []string{
+				"kubectl mssql version",
+				"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql",
+			},
+			Do: []string{"Bring the operator back. Until then the servers keep running."},
 		},
 	}
 }

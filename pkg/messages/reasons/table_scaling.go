@@ -5,29 +5,44 @@ func scaling() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 	return []Entry{
 		{
-			Code: "MSSQL0031", Name: "ScalingInProgress", Title: "Scaling in progress", Summary: "The operator is adding or removing replicas, one at a time.",
-			Look: []string{"kubectl mssql status NAME -w"},
-			Do:   []string{"No action needed: the operator continues by itself."},
+			Code:    "MSSQL0031",
+			Name:    "ScalingInProgress",
+			Title:   "Scaling in progress",
+			Summary: "The operator is adding or removing replicas, one at a time.",
+			Look:    []string{"kubectl mssql status NAME -w"},
+			Do:      []string{"No action needed: the operator continues by itself."},
 		},
 		{
-			Code: "MSSQL0032", Name: "ScalingWaits", Title: "Removal of a replica is blocked",
-			Summary: "A replica cannot be removed yet, and the message says why. It stays a full replica of the group until then.", Look: status,
+			Code:  "MSSQL0032",
+			Name:  "ScalingWaits",
+			Title: "Removal of a replica is blocked",
+			Summary: "A replica cannot be removed yet, and the message says why. " +
+				"It stays a full replica of the group until then.",
+			Look: status,
 			Do: []string{
 				"Remove the cause in the message.",
 				"To keep the replica instead, scale the group back to its former size.",
 			},
 		},
 		{
-			Code: "MSSQL0033", Name: "ScaleDownNotConfirmed", Title: "Fewer replicas in the spec than in the group",
-			Summary: "The spec lists fewer replicas than the group has. The others keep running with their last settings, so that an old manifest cannot shrink a group.", Look: status,
+			Code:  "MSSQL0033",
+			Name:  "ScaleDownNotConfirmed",
+			Title: "Fewer replicas in the spec than in the group",
+			Summary: "The spec lists fewer replicas than the group has. " +
+				"The others keep running with their last settings, so that an old manifest cannot shrink a group.",
+			Look: status,
 			Do: []string{
 				"To remove them, run the scale command in the message, or set spec.scaleDown to Allowed.",
 				"To keep them, list them in spec.replicas again.",
 			},
 		},
 		{
-			Code: "MSSQL0034", Name: "ReplicasReordered", Title: "Replicas changed their position in the spec",
-			Summary: "An entry of spec.replicas is at another position than before. A replica belongs to its position, so the operator keeps using the previous list.", Look: status,
+			Code:  "MSSQL0034",
+			Name:  "ReplicasReordered",
+			Title: "Replicas changed their position in the spec",
+			Summary: "An entry of spec.replicas is at another position than before. " +
+				"A replica belongs to its position, so the operator keeps using the previous list.",
+			Look: status,
 			Do: []string{
 				"Restore the order. Replicas can be added and removed only at the end of the list.",
 				"To exchange two names, first give one of the entries a new name.",

@@ -5,40 +5,65 @@ func summary() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
 	return []Entry{
 		{
-			Code: "MSSQL0081", Name: "SwitchingOver", Title: "Switchover in progress",
-			Summary: "The operator is moving the primary to another replica. Writes pause for some seconds, and no data is lost.",
-			Look:    follow, Do: []string{"Wait."},
+			Code:  "MSSQL0081",
+			Name:  "SwitchingOver",
+			Title: "Switchover in progress",
+			Summary: "The operator is moving the primary to another replica. Writes pause for some seconds, " +
+				"and no data is lost.",
+			Look: follow,
+			Do:   []string{"Wait."},
 		},
 		{
-			Code: "MSSQL2081", Name: "FailingOver", Title: "Failover in progress",
-			Summary: "The group has no writable primary. The operator is waiting for the primary to return, or is promoting another replica.",
-			Look:    follow, Do: []string{"Wait. If no replica can be promoted, the phase turns to Blocked and names the cause."},
+			Code:  "MSSQL2081",
+			Name:  "FailingOver",
+			Title: "Failover in progress",
+			Summary: "The group has no writable primary. The operator is waiting for the primary to return, " +
+				"or is promoting another replica.",
+			Look: follow,
+			Do:   []string{"Wait. If no replica can be promoted, the phase turns to Blocked and names the cause."},
 		},
 		{
-			Code: "MSSQL1022", Name: "NodeNotReady", Title: "Node of an instance not ready",
-			Summary: "The instance's node is not Ready. Its server may still be running there, so no other pod gets the volume.",
-			Look:    []string{"kubectl get nodes"},
+			Code:  "MSSQL1022",
+			Name:  "NodeNotReady",
+			Title: "Node of an instance not ready",
+			Summary: "The instance's node is not Ready. Its server may still be running there, " +
+				"so no other pod gets the volume.",
+			Look: []string{"kubectl get nodes"},
 			Do: []string{
 				"Bring the node back. The instance then continues by itself.",
-				"Only if the machine is certainly powered off: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+				"Only if the machine is certainly powered off: " +
+					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
 			},
 		},
 		{
-			Code: "MSSQL1023", Name: "DatabaseRecovering", Title: "Database in recovery",
-			Summary: "SQL Server is recovering a database, as it does after a crash. Clients cannot open it yet, but can use the other databases.",
-			Look:    []string{"See the progress: kubectl mssql logs NAME --errorlog"}, Do: []string{"Wait. A restart begins the recovery again."},
+			Code:  "MSSQL1023",
+			Name:  "DatabaseRecovering",
+			Title: "Database in recovery",
+			Summary: "SQL Server is recovering a database, as it does after a crash. Clients cannot open it yet, " +
+				"but can use the other databases.",
+			Look: []string{"See the progress: kubectl mssql logs NAME --errorlog"},
+			Do:   []string{"Wait. A restart begins the recovery again."},
 		},
 		{
-			Code: "MSSQL1024", Name: "DatabaseOffline", Title: "Database offline",
+			Code:    "MSSQL1024",
+			Name:    "DatabaseOffline",
+			Title:   "Database offline",
 			Summary: "A person has taken a database offline. Clients cannot open it, and it is not backed up.",
-			Look:    []string{"kubectl mssql database list NAME"}, Do: []string{"Set it ONLINE with ALTER DATABASE, or drop it if it is no longer needed."},
+			Look:    []string{"kubectl mssql database list NAME"},
+			Do:      []string{"Set it ONLINE with ALTER DATABASE, or drop it if it is no longer needed."},
 		},
 		{
-			Code: "MSSQL1052", Name: "VolumeFull", Title: "Volume full",
-			Summary: "A volume has no space left for a file to grow. If it holds data, logs or tempdb, writes can fail on a primary or an instance (Msg 9002 or 1105), and a secondary can stop applying changes.",
-			Look:    []string{"kubectl mssql status NAME"},
-			Do:      []string{"Expand the volumes, which also works while they are full: kubectl mssql resize NAME --storage SIZE"},
+			Code:  "MSSQL1052",
+			Name:  "VolumeFull",
+			Title: "Volume full",
+			Summary: "A volume has no space left for a file to grow. If it holds data, logs or tempdb, " +
+				"writes can fail on a primary or an instance (Msg 9002 or 1105), and a secondary can stop " +
+				"applying changes.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"Expand the volumes, which also works while they are full: kubectl mssql resize NAME --storage SIZE",
+			},
 		},
 	}
 }

@@ -9,12 +9,13 @@ import (
 type Kind string
 
 const (
-	// Failover is the answer to a failure, and Switchover any other request to move the primary. RoleChange is either of them
-	// once the Lease records it.
+	// Failover is the answer to a failure, and Switchover any other request to move the primary. RoleChange is either
+	// of them once the Lease records it.
 	Failover   Kind = "Failover"
 	Switchover Kind = "Switchover"
 	RoleChange Kind = "RoleChange"
-	// Rollout replaces pods for a changed spec, and Restart because a person has asked. PodReplacement is one step of either.
+	// Rollout replaces pods for a changed spec, and Restart because a person has asked. PodReplacement is
+	// one step of either.
 	Rollout        Kind = "Rollout"
 	Restart        Kind = "Restart"
 	PodReplacement Kind = "PodReplacement"
@@ -39,8 +40,8 @@ type Change struct {
 	Kind Kind
 	// Replicas lists those that it stops or demotes. Nil means all.
 	Replicas []string
-	// Request is true if it writes the server's request annotation. A change that Overrides replaces a pending request, and a
-	// pause that does so does not wait.
+	// Request is true if it writes the server's request annotation. A change that Overrides replaces a pending request,
+	// and a pause that does so does not wait.
 	Request, Overrides bool
 }
 
@@ -66,7 +67,8 @@ type Verdict struct {
 // PauseLimit is how long after the deletion of a pod a pause still waits for its replica.
 const PauseLimit = 10 * time.Minute
 
-// rolloutLimit is how long a rollout keeps one pod. All kinds of work share it, because they share the start of the wait.
+// rolloutLimit is how long a rollout keeps one pod. All kinds of work share it, because they share the
+// start of the wait.
 const rolloutLimit = 6 * time.Hour
 
 type row struct {
@@ -105,7 +107,8 @@ func Guard(w Work, c Change) Verdict {
 	work := table[w.Kind]
 	bothRequests := w.Request && c.Request
 	switch {
-	case bothRequests && (c.Overrides || (c.Kind == Failover && w.Kind != Switchover) || (c.Kind == Switchover && w.Kind == Backup)):
+	case bothRequests &&
+		(c.Overrides || (c.Kind == Failover && w.Kind != Switchover) || (c.Kind == Switchover && w.Kind == Backup)):
 		return Verdict{Outcome: Interrupts, Reason: "the request is canceled"}
 	case bothRequests:
 		return Verdict{Outcome: Refused, Reason: "a server takes one request at a time"}

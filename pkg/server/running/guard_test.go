@@ -33,7 +33,12 @@ func eachPair(t *testing.T, check func(Work, Change, Verdict)) {
 		for _, change := range all {
 			for _, replicas := range [][]string{nil, {"a"}, {"b"}} {
 				for bits := range 16 {
-					w := Work{Kind: work, Replica: "a", Idle: bits&1 != 0 && table[work].loss != "", Request: bits&2 != 0}
+					w := Work{
+						Kind:    work,
+						Replica: "a",
+						Idle:    bits&1 != 0 && table[work].loss != "",
+						Request: bits&2 != 0,
+					}
 					c := Change{Kind: change, Replicas: replicas, Request: bits&4 != 0, Overrides: bits&8 != 0}
 					check(w, c, Guard(w, c))
 				}
@@ -52,16 +57,26 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 		hit := slices.Contains(long, w.Kind) && slices.Contains(stops, c.Kind) && !elsewhere
 		override := Guard(w, Change{Kind: Restart, Replicas: []string{"a"}})
 		for fault, found := range map[string]bool{
-			"no reason":                        v.Outcome != GoesOn && v.Reason == "",
-			"only a wait has a limit":          (v.Outcome == Waits) != (v.Limit > 0) || v.Limit > 6*time.Hour,
-			"a wait for idle work":             v.Outcome == Waits && w.Idle,
-			"a failover is held up":            c.Kind == Failover && held && w.Kind != RoleChange && w.Kind != Switchover,
-			"work is stopped without a word":   hit && v.Outcome == GoesOn,
-			"a request is lost without a word": w.Request && c.Request && v.Outcome != Refused && v.Outcome != Interrupts,
-			"a rollout does not wait":          hit && c.Kind == Rollout && !c.Request && !w.Idle && v.Outcome != Waits,
-			"a wait for another replica":       c.Kind == Rollout && elsewhere && v.Outcome == Waits,
-			"the override does not work":       c.Kind == Rollout && v.Outcome == Waits && override.Outcome != Interrupts,
-			"an edit of the spec is refused":   (c.Kind == Rollout || c.Kind == Scaling) && !c.Request && v.Outcome == Refused,
+			"no reason":               v.Outcome != GoesOn && v.Reason == "",
+			"only a wait has a limit": (v.Outcome == Waits) != (v.Limit > 0) || v.Limit > 6*time.Hour,
+			"a wait for idle work":    v.Outcome == Waits && w.Idle,
+			"a failover is held up": c.Kind == Failover &&
+				held &&
+				w.Kind != RoleChange &&
+				w.Kind != Switchover,
+			"work is stopped without a word": hit && v.Outcome == GoesOn,
+			"a request is lost without a word": w.Request &&
+				c.Request &&
+				v.Outcome != Refused &&
+				v.Outcome != Interrupts,
+			"a rollout does not wait":    hit && c.Kind == Rollout && !c.Request && !w.Idle && v.Outcome != Waits,
+			"a wait for another replica": c.Kind == Rollout && elsewhere && v.Outcome == Waits,
+			"the override does not work": c.Kind == Rollout &&
+				v.Outcome == Waits &&
+				override.Outcome != Interrupts,
+			"an edit of the spec is refused": (c.Kind == Rollout || c.Kind == Scaling) &&
+				!c.Request &&
+				v.Outcome == Refused,
 		} {
 			if found {
 				t.Errorf("%s: %+v, then %+v: %+v", fault, w, c, v)

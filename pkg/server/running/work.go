@@ -1,5 +1,5 @@
-// Package running says what runs on a group or an instance now, and what that means for a new change. The operator and the plugin
-// both ask it. It makes no calls.
+// Package running says what runs on a group or an instance now, and what that means for a new change. The operator and
+// the plugin both ask it. It makes no calls.
 package running
 
 import (
@@ -43,7 +43,8 @@ type Facts struct {
 	Upgrading []string
 	// Recovering names a replica that recovers databases.
 	Recovering string
-	// Awaited is true if work was seen before on a server that is still up. A lost answer then does not count as its end.
+	// Awaited is true if work was seen before on a server that is still up. A lost answer then does not
+	// count as its end.
 	Awaited bool
 	// Silent names a replica whose instance manager has not responded.
 	Silent string
@@ -91,7 +92,8 @@ func ofRequest(v server.View) []Work {
 		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:
 	}
-	w.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)", q.Kind, target, cmp.Or(q.By, "an unknown user"), q.ID)
+	w.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)",
+		q.Kind, target, cmp.Or(q.By, "an unknown user"), q.ID)
 	return []Work{w}
 }
 
@@ -99,7 +101,11 @@ func ofServer(v server.View) (all []Work) {
 	s := v.Status()
 	if g := v.Group; g != nil && g.Status.Authority != nil && g.Status.Authority.Operation != nil {
 		op := g.Status.Authority.Operation
-		all = append(all, Work{Kind: RoleChange, Message: fmt.Sprintf("a %s from %s to %s is in progress (%s)", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"), op.ID)})
+		all = append(all, Work{
+			Kind: RoleChange,
+			Message: fmt.Sprintf("a %s from %s to %s is in progress (%s)",
+				op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"), op.ID),
+		})
 	}
 	switch c := condition(s.Conditions, v1alpha1.ConditionRollingChange); {
 	case !v1alpha1.RollingOut(c):
@@ -111,7 +117,11 @@ func ofServer(v server.View) (all []Work) {
 		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
 	}
 	if name := Replaced(v); name != "" {
-		all = append(all, Work{Kind: PodReplacement, Replica: name, Message: "the rollout has stopped " + name + ", which is not back yet"})
+		all = append(all, Work{
+			Kind:    PodReplacement,
+			Replica: name,
+			Message: "the rollout has stopped " + name + ", which is not back yet",
+		})
 	}
 	if s.PasswordRotation != nil {
 		all = append(all, Work{Kind: Rotation, Message: "the operator's password is being rotated"})
@@ -119,7 +129,9 @@ func ofServer(v server.View) (all []Work) {
 	if condition(s.Conditions, v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
 		all = append(all, Work{Kind: Rotation, Message: "certificates are being rotated"})
 	}
-	if r := s.Restore; r != nil && r.Phase == v1alpha1.ServerRestoreRunning && r.Reason == v1alpha1.ReasonRestoringServer {
+	if r := s.Restore; r != nil &&
+		r.Phase == v1alpha1.ServerRestoreRunning &&
+		r.Reason == v1alpha1.ReasonRestoringServer {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
 	if c := v1alpha1.Closed(v.Meta().Annotations); c != nil && c.Stage != v1alpha1.ClosureHandedOver {
@@ -137,23 +149,48 @@ func ofReplicas(f Facts) (all []Work) {
 	}
 	for _, name := range f.Server.ReplicaNames() {
 		if states[name] == "upgrading" || slices.Contains(f.Upgrading, name) {
-			all = append(all, Work{Kind: Upgrade, Replica: name, Message: "SQL Server on " + name + " is running its upgrade scripts"})
+			all = append(all, Work{
+				Kind:    Upgrade,
+				Replica: name,
+				Message: "SQL Server on " + name + " is running its upgrade scripts",
+			})
 		}
 		if name == f.Recovering {
-			all = append(all, Work{Kind: Recovery, Replica: name, Message: "SQL Server on " + name + " is recovering a database"})
+			all = append(all, Work{
+				Kind:    Recovery,
+				Replica: name,
+				Message: "SQL Server on " + name + " is recovering a database",
+			})
 		}
 		if states[name] == "seeding" {
-			all = append(all, Work{Kind: Seeding, Replica: name, Message: name + " is being seeded",
-				Idle: meta.IsStatusConditionTrue(f.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked)})
+			all = append(all, Work{
+				Kind:    Seeding,
+				Replica: name,
+				Message: name + " is being seeded",
+				Idle:    meta.IsStatusConditionTrue(f.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked),
+			})
 		}
 		if f.Awaited && name == f.Silent {
-			all = append(all, Work{Kind: Backup, Replica: name, Message: "the instance manager of " + name + " does not respond, and its work may still be in progress"})
+			all = append(all, Work{
+				Kind:    Backup,
+				Replica: name,
+				Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
+			})
 		}
 		if f.Uploading[name] {
-			all = append(all, Work{Kind: Import, Replica: name, Message: "files for an import are being sent to " + name})
+			all = append(all, Work{
+				Kind:    Import,
+				Replica: name,
+				Message: "files for an import are being sent to " + name,
+			})
 		}
 		if b := f.Backups[name]; b != nil && b.Running != nil {
-			all = append(all, Work{Kind: Backup, Replica: name, Message: "a backup of database " + b.Running.Database + " is in progress on " + name, Idle: !b.NextTry.IsZero()})
+			all = append(all, Work{
+				Kind:    Backup,
+				Replica: name,
+				Message: "a backup of database " + b.Running.Database + " is in progress on " + name,
+				Idle:    !b.NextTry.IsZero(),
+			})
 		}
 	}
 	return all
@@ -164,7 +201,8 @@ func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []W
 	s, reason := &d.Status, condition(d.Status.Conditions, v1alpha1.ConditionReady).Reason
 	unanswered := awaited && reason == v1alpha1.ReasonServerUnavailable
 	work := func(kind Kind, noun, id, replica string, active ...string) []Work {
-		text := fmt.Sprintf("%s of database %s is in progress on %s", noun, d.DatabaseName(), cmp.Or(replica, "the primary"))
+		text := fmt.Sprintf("%s of database %s is in progress on %s",
+			noun, d.DatabaseName(), cmp.Or(replica, "the primary"))
 		if id != "" {
 			text += " (" + id + ")"
 		}
@@ -176,7 +214,8 @@ func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []W
 	case d.Replacing():
 		return work(Restore, "a replacement", s.Replacement.ID, primary, v1alpha1.ReasonReplacing)
 	case d.Restoring() && d.Import() != nil:
-		return work(Import, "an import", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonImporting, v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonWaitingForLastBackup)
+		return work(Import, "an import", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonImporting,
+			v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonWaitingForLastBackup)
 	case d.Restoring():
 		return work(Restore, "a restore", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonRestoring)
 	case s.Init != nil && s.Init.Phase == v1alpha1.InitRunning && (unanswered || reason == v1alpha1.ReasonInitializing):
@@ -194,8 +233,8 @@ func Replaced(v server.View) string {
 	return cmp.Or(v.Status().Rollout, &v1alpha1.RolloutStatus{}).Replica
 }
 
-// Paused reports whether a pause is in force. A restarted replica does not rejoin its group without the operator, so a pause waits
-// for it. The operator ends that wait by removing status.rollout.
+// Paused reports whether a pause is in force. A restarted replica does not rejoin its group without the operator, so a
+// pause waits for it. The operator ends that wait by removing status.rollout.
 func Paused(v server.View) bool {
 	note, asked := v1alpha1.Paused(v.Meta().Annotations)
 	return asked && (note.Now || Replaced(v) == "")

@@ -35,7 +35,8 @@ type Swap struct {
 	Why  string
 	// RenewalsMatter: a renewal in between makes the swap fail (its reason was missing renewals).
 	RenewalsMatter bool
-	// Timing is that of the spec on which the decision rests. If it is set, the swap fails once the spec has another (R9).
+	// Timing is that of the spec on which the decision rests. If it is set, the swap fails once the spec
+	// has another (R9).
 	Timing Timing
 	// Change and Result are entered into the memory by Record once the swap has succeeded.
 	Change *RoleChange
@@ -155,6 +156,7 @@ func (a Swap) String() string {
 	}
 	return s + ")"
 }
+
 func (a Promote) String() string {
 	if a.Force && a.Lossless {
 		return fmt.Sprintf("promote %s with the forced statement, nothing is lost (epoch %d)", a.Replica, a.Epoch)
@@ -169,6 +171,7 @@ func (a Reseat) String() string      { return "re-seat " + a.Replica }
 func (a RestartEndpoints) String() string {
 	return "restart endpoints [" + strings.Join(a.Replicas, " ") + "]"
 }
+
 func (a StartEndpoints) String() string {
 	return "start endpoints [" + strings.Join(a.Replicas, " ") + "]"
 }
@@ -176,16 +179,20 @@ func (a Rejoin) String() string { return "rejoin " + a.Replica }
 func (a Reseed) String() string {
 	return "re-seed " + a.Replica + " [" + strings.Join(a.Databases, " ") + "]"
 }
+
 func (a ResumeDatabase) String() string { return fmt.Sprintf("resume %s on %s", a.Database, a.Replica) }
+
 func (a SetRoleLabel) String() string {
 	if a.Role == RoleUnknown {
 		return "label " + a.Replica + ": none"
 	}
 	return fmt.Sprintf("label %s: %s", a.Replica, strings.ToLower(string(a.Role)))
 }
+
 func (a Seal) String() string {
 	return fmt.Sprintf("seal [%s] below epoch %d, at least %d", strings.Join(a.Replicas, " "), a.Epoch, a.Need)
 }
+
 func (a Promise) String() string {
 	return "promise [" + strings.Join(a.Replicas, " ") + "]: stop following the old primary"
 }

@@ -48,7 +48,8 @@ type Authority struct {
 	// LastPrimary is the last confirmed primary; MaybePrimary those in phase promoting since.
 	LastPrimary  string   `json:"lastPrimary,omitempty"`
 	MaybePrimary []string `json:"maybePrimary,omitempty"`
-	// NoWriteLease: the primary said that the group has no working write lease (47116), so that no wait proves anything.
+	// NoWriteLease: the primary said that the group has no working write lease (47116), so that no wait
+	// proves anything.
 	NoWriteLease bool `json:"noWriteLease,omitempty"`
 	// GroupID is the availability group's group_id, once known.
 	GroupID string `json:"groupID,omitempty"`

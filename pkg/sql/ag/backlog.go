@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Backlog is what a server would have to roll back, and the recoveries that it is busy with. The instance manager measures it
-// apart from the observation of roles. No rule about data loss reads it.
+// Backlog is what a server would have to roll back, and the recoveries that it is busy with. The instance manager
+// measures it apart from the observation of roles. No rule about data loss reads it.
 type Backlog struct {
 	// Open is nil unless the server is the primary.
 	Open *OpenTransactions `json:"open,omitempty"`
@@ -51,11 +51,15 @@ func (b *Backlog) Advancing() bool {
 
 // Recovering reports whether a restart of the server would throw away recovery work.
 func (r *Replica) Recovering() bool {
-	return r.Manager.Backlog.Advancing() || slices.ContainsFunc(r.Manager.NotOnline, func(d NotOnline) bool { return d.State == DatabaseRecovering }) ||
-		(r.Local.Role == RolePrimary && slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering }))
+	return r.Manager.Backlog.Advancing() ||
+		slices.ContainsFunc(r.Manager.NotOnline, func(d NotOnline) bool { return d.State == DatabaseRecovering }) ||
+		(r.Local.Role == RolePrimary &&
+			slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering }))
 }
 
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.
 func (r *Replica) Reverting() bool {
-	return r.Remote != nil && r.Remote.Connected && slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.Sync == SyncReverting })
+	return r.Remote != nil &&
+		r.Remote.Connected &&
+		slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.Sync == SyncReverting })
 }

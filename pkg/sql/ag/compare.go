@@ -9,7 +9,11 @@ import (
 // Newer compares two replicas by what is left where no record tells which one has more: the configuration, then
 // who was primary in it, then the log. A copy that is suspended has the newest configuration, too.
 func Newer(a, b *Replica) int {
-	return cmp.Or(cmp.Compare(a.Local.Sequence, b.Local.Sequence), prefer(a.NamesItself(), b.NamesItself()), prefer(b.Behind(a), a.Behind(b)))
+	return cmp.Or(
+		cmp.Compare(a.Local.Sequence, b.Local.Sequence),
+		prefer(a.NamesItself(), b.NamesItself()),
+		prefer(b.Behind(a), a.Behind(b)),
+	)
 }
 
 func prefer(a, b bool) int {
@@ -32,7 +36,9 @@ func (r *Replica) Behind(o *Replica) bool {
 			return false
 		}
 		i := slices.IndexFunc(r.Local.Databases, func(db Database) bool { return db.Name == theirs.Name })
-		return i < 0 || (!OtherFork(&r.Local.Databases[i], &theirs) && CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0)
+		return i < 0 ||
+			(!OtherFork(&r.Local.Databases[i], &theirs) &&
+				CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0)
 	})
 }
 

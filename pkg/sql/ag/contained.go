@@ -2,9 +2,9 @@ package ag
 
 import "strings"
 
-// Contained is the name of a contained group, or empty for any other server. Such a group has its own master and msdb. A session
-// is inside the group if its login names one of the group's databases, and then sees those two in place of the server's. From
-// outside they look like user databases of the group.
+// Contained is the name of a contained group, or empty for any other server. Such a group has its own master and msdb.
+// A session is inside the group if its login names one of the group's databases, and then sees those two in place of
+// the server's. From outside they look like user databases of the group.
 type Contained string
 
 // ContainedIf returns the name of a group if it is contained.
@@ -33,6 +33,6 @@ func (p Policy) Containment() Contained { return ContainedIf(p.Contained, p.Grou
 // FirstContainedMajor is the major version of SQL Server 2022, the first with contained groups.
 const FirstContainedMajor = 16
 
-// InsideLogin is the login of the instance managers inside a contained group, a member of sysadmin there. The replicas share it,
-// because they share the group's master.
+// InsideLogin is the login of the instance managers inside a contained group, a member of sysadmin there. The replicas
+// share it, because they share the group's master.
 const InsideLogin = "kubectl_mssql_contained"

@@ -9,8 +9,8 @@ import (
 type Edition struct {
 	// Name is as in spec.edition, or "" for an unknown edition, which has no limits.
 	Name string
-	// Cores is the most that a server uses, BufferPool its most bytes for cached pages, and DataFiles the most bytes in the data
-	// files of one database, with their free space.
+	// Cores is the most that a server uses, BufferPool its most bytes for cached pages, and DataFiles the most bytes in
+	// the data files of one database, with their free space.
 	Cores, BufferPool, DataFiles int64
 	// Basic editions have only basic availability groups. Small ones have no groups, TDE or change data capture.
 	Basic, Small bool
@@ -36,7 +36,8 @@ var editions = []Edition{
 	{Name: "Express", to: 16, Cores: 4, BufferPool: 1410 << 20, DataFiles: 10 << 30, Small: true},
 }
 
-// EditionOf looks up a name of the spec or of SERVERPROPERTY('Edition'). An unknown version counts as the newest that has the edition.
+// EditionOf looks up a name of the spec or of SERVERPROPERTY('Edition'). An unknown version counts as the
+// newest that has the edition.
 func EditionOf(name, version string) Edition {
 	name, major := strings.NewReplacer(" Edition: ", "", " ", "").Replace(name), Major(version)
 	first := slices.IndexFunc(editions, func(e Edition) bool { return strings.Contains(name, e.Name) })
@@ -59,7 +60,8 @@ func (e Edition) HasGroups() bool { return !e.Basic && !e.Small }
 // WhyNoGroups says why it cannot.
 func (e Edition) WhyNoGroups() string {
 	if e.Basic {
-		return "Standard supports only basic availability groups: two replicas, one database, no readable secondary, no automatic failover without data loss"
+		return "Standard supports only basic availability groups: two replicas, one database, no readable secondary, " +
+			"no automatic failover without data loss"
 	}
 	return e.Name + " does not support availability groups"
 }

@@ -21,7 +21,9 @@ type EncryptionPolicy struct {
 
 // Digest lets the operator see that a report is about the present policy.
 func (p EncryptionPolicy) Digest() string {
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %t %q %q %q", p.Databases, p.FromSecret, p.Brought, p.Replace, p.Certificate)))
+	return fmt.Sprintf("%.8x", sha256.Sum256(
+		fmt.Appendf(nil, "%q %t %q %q %q", p.Databases, p.FromSecret, p.Brought, p.Replace, p.Certificate),
+	))
 }
 
 // NewestCertificate is the one that a server would use next.

@@ -54,8 +54,10 @@ func (e *Error) NotReadyYet() bool {
 		return false
 	}
 	return (e.Number == MsgJoinFailed && len(e.All) < 2) ||
-		slices.ContainsFunc([]int32{MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
-			MsgManagerNotReady, MsgBusy, MsgGroupUninitialized}, e.Has)
+		slices.ContainsFunc([]int32{
+			MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
+			MsgManagerNotReady, MsgBusy, MsgGroupUninitialized,
+		}, e.Has)
 }
 
 // Error is a failure as data. All holds every Msg number of the answer, the wrapping one last.
@@ -70,7 +72,8 @@ type Error struct {
 }
 
 // joinAdvice is for a JOIN that times out. That usually passes, so the statement is repeated without limit (FG 1.5).
-const joinAdvice = ". If this lasts, check that the primary can reach this replica's endpoint port, and check the image: " +
+const joinAdvice = ". If this lasts, check that the primary can reach this replica's endpoint port, " +
+	"and check the image: " +
 	"JOIN is reported to keep failing on SQL Server 2022 CU28 (16.0.4325.4)"
 
 // Error implements error.

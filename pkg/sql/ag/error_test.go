@@ -7,7 +7,12 @@ import (
 
 func TestError_AJoinThatTimesOutNamesTheBuildOnWhichThatLasts(t *testing.T) {
 	t.Parallel()
-	timedOut := &Error{Kind: ErrMsg, Number: MsgJoinFailed, All: []int32{MsgJoinTimeout, MsgJoinFailed}, Message: "Failed to join"}
+	timedOut := &Error{
+		Kind:    ErrMsg,
+		Number:  MsgJoinFailed,
+		All:     []int32{MsgJoinTimeout, MsgJoinFailed},
+		Message: "Failed to join",
+	}
 	wrapped := *timedOut
 	wrapped.Message = "demo-1: " + timedOut.Error()
 	for e, want := range map[*Error]int{
@@ -15,7 +20,8 @@ func TestError_AJoinThatTimesOutNamesTheBuildOnWhichThatLasts(t *testing.T) {
 		&wrapped: 1,
 		{Kind: ErrMsg, Number: MsgJoinFailed, All: []int32{MsgNotConnected, MsgJoinFailed}, Message: "Failed to join"}: 0,
 	} {
-		if got := strings.Count(e.Error(), "2022 CU28 (16.0.4325.4)"); got != want || !strings.Contains(e.Error(), "Failed to join (Msg 41158)") {
+		if got := strings.Count(e.Error(), "2022 CU28 (16.0.4325.4)"); got != want ||
+			!strings.Contains(e.Error(), "Failed to join (Msg 41158)") {
 			t.Errorf("the build is named %d times, want %d: %v", got, want, e)
 		}
 	}

@@ -30,7 +30,9 @@ func (s Snapshot) Forked() (database string, sides [][]string) {
 			slices.SortStableFunc(side, func(a, b string) int { return Newer(s.Find(b), s.Find(a)) })
 			sides = append(sides, side)
 		}
-		slices.SortFunc(sides, func(a, b []string) int { return cmp.Or(cmp.Compare(len(a), len(b)), slices.Compare(a, b)) })
+		slices.SortFunc(sides, func(a, b []string) int {
+			return cmp.Or(cmp.Compare(len(a), len(b)), slices.Compare(a, b))
+		})
 		return name, sides
 	}
 	return "", nil

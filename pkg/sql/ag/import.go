@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// ImportTask makes a [RestoreTask] read backup files of another server, which have no manifests. The task's Source has the store
-// with its credentials, or none for an upload. Source.Database can be empty.
+// ImportTask makes a [RestoreTask] read backup files of another server, which have no manifests. The task's Source has
+// the store with its credentials, or none for an upload. Source.Database can be empty.
 type ImportTask struct {
 	// Owner is the UID of the object that an upload is for.
 	Owner string `json:"owner,omitempty"`

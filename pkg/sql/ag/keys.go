@@ -20,7 +20,8 @@ type ExportTask struct {
 	Thumbprint string `json:"thumbprint"`
 }
 
-// Keys is what an instance manager says about the encryption keys of its server. Thumbprints are in upper-case hexadecimal digits.
+// Keys is what an instance manager says about the encryption keys of its server. Thumbprints are in
+// upper-case hexadecimal digits.
 type Keys struct {
 	// Held are the certificates of master whose private keys the server has, without those of the mirroring endpoint.
 	Held []string `json:"held,omitempty"`
@@ -40,7 +41,8 @@ type Keys struct {
 // CertificateNeed is a certificate that protects something.
 type CertificateNeed struct {
 	Thumbprint string `json:"thumbprint"`
-	// Database is one that it protects now. It is empty if only backups or older transaction log may need the certificate.
+	// Database is one that it protects now. It is empty if only backups or older transaction log may need
+	// the certificate.
 	Database string `json:"database,omitempty"`
 	// Others are the further databases of the group that it protects, at most 100.
 	Others []string `json:"others,omitempty"`
@@ -69,7 +71,8 @@ func (n CertificateNeed) String() string {
 	case n.Database == "":
 		return "certificate 0x" + n.Thumbprint + ", which backups may need"
 	case len(n.Others) > 0:
-		return "certificate 0x" + n.Thumbprint + " of databases " + humanize.Some(append([]string{n.Database}, n.Others...), 3)
+		return "certificate 0x" + n.Thumbprint + " of databases " +
+			humanize.Some(append([]string{n.Database}, n.Others...), 3)
 	}
 	return "certificate 0x" + n.Thumbprint + " of database " + n.Database
 }
@@ -85,8 +88,9 @@ type Certificate struct {
 // Certificates are those of a group, by thumbprint.
 type Certificates []Certificate
 
-// Track returns the certificates after a snapshot. What a replica held stays known while it does not report. One that no replica
-// has is left out, because waiting for it would never end: a contained group can have it inside, or a person has dropped it.
+// Track returns the certificates after a snapshot. What a replica held stays known while it does not
+// report. One that no replica has is left out, because waiting for it would never end: a contained group
+// can have it inside, or a person has dropped it.
 func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	primary := s.Find(holder)
 	if primary != nil && primary.Local.Role != RolePrimary {
@@ -96,7 +100,9 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	for i := range s.Replicas {
 		for _, n := range cmp.Or(s.Replicas[i].Manager.Keys, &Keys{}).Needed {
 			if !slices.ContainsFunc(all, func(c Certificate) bool { return c.Thumbprint == n.Thumbprint }) {
-				all = append(all, Certificate{CertificateNeed: CertificateNeed{Thumbprint: n.Thumbprint, Unused: n.Unused}})
+				all = append(all, Certificate{
+					CertificateNeed: CertificateNeed{Thumbprint: n.Thumbprint, Unused: n.Unused},
+				})
 			}
 		}
 	}
@@ -109,7 +115,8 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	return now
 }
 
-// after updates one certificate. Only the primary knows what protects a database now, because a secondary can be behind.
+// after updates one certificate. Only the primary knows what protects a database now, because a secondary
+// can be behind.
 func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
 	was := c.Holders
 	use := CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
@@ -178,8 +185,8 @@ func (all Certificates) Unfit(r *Replica) string {
 	return ""
 }
 
-// Awaited says which certificate a replica must get before it gets copies of databases, or returns "". One that only backups need
-// holds it up until the first failure: the replica can then be seeded instead of restored.
+// Awaited says which certificate a replica must get before it gets copies of databases, or returns "". One that only
+// backups need holds it up until the first failure: the replica can then be seeded instead of restored.
 func (all Certificates) Awaited(r *Replica) string {
 	for _, c := range all {
 		switch {
@@ -196,22 +203,26 @@ func (all Certificates) Awaited(r *Replica) string {
 // Progress says what becomes of a certificate that a replica lacks.
 func (c Certificate) Progress() string { return cmp.Or(c.Error, "the operator is copying it") }
 
-// LastCopy returns why the volume of a replica must be kept (I4), or "": no other replica has one of its certificates. stays
-// reports whether another replica counts. stuck is true if copying that certificate has failed.
+// LastCopy returns why the volume of a replica must be kept (I4), or "": no other replica has one of its certificates.
+// stays reports whether another replica counts. stuck is true if copying that certificate has failed.
 func (all Certificates) LastCopy(replica string, stays func(other string) bool) (why string, stuck bool) {
 	for _, c := range all {
-		if slices.Contains(c.Holders, replica) && !slices.ContainsFunc(c.Holders, func(h string) bool { return h != replica && stays(h) }) {
+		if slices.Contains(c.Holders, replica) &&
+			!slices.ContainsFunc(c.Holders, func(h string) bool { return h != replica && stays(h) }) {
 			return fmt.Sprintf("it has the last copy of %s (%s)", c, c.Progress()), c.Error != ""
 		}
 	}
 	return "", false
 }
 
-// KeepsKeys returns a test for [Certificates.LastCopy]: the replica has just reported, and is neither stopping nor being
-// removed. Its volume may be next to be replaced.
+// KeepsKeys returns a test for [Certificates.LastCopy]: the replica has just reported, and is neither stopping nor
+// being removed. Its volume may be next to be replaced.
 func (s Snapshot) KeepsKeys(p Policy) func(replica string) bool {
 	return func(replica string) bool {
 		r := s.Find(replica)
-		return r != nil && (r.Manager.Keys != nil || r.Manager.tooOldForKeys()) && !r.Pod.Terminating && !p.Leaves(replica)
+		return r != nil &&
+			(r.Manager.Keys != nil || r.Manager.tooOldForKeys()) &&
+			!r.Pod.Terminating &&
+			!p.Leaves(replica)
 	}
 }

@@ -13,7 +13,11 @@ func TestCertificates_Track(t *testing.T) {
 	inUse := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
 	former := ag.CertificateNeed{Thumbprint: "AA"}
 	reports := func(held string, needs ...ag.CertificateNeed) ag.Manager {
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.LevelKeys, Keys: &ag.Keys{Held: strings.Fields(held), Needed: needs}}
+		return ag.Manager{
+			Reach: ag.ReachOK,
+			Level: ag.LevelKeys,
+			Keys:  &ag.Keys{Held: strings.Fields(held), Needed: needs},
+		}
 	}
 	silent, older, empty := ag.Manager{}, ag.Manager{Reach: ag.ReachOK, Level: 3}, reports("")
 	starting, cut := ag.Manager{Reach: ag.ReachOK, Level: ag.LevelKeys}, reports("")
@@ -28,24 +32,142 @@ func TestCertificates_Track(t *testing.T) {
 		want           string
 		unfit, awaited bool
 	}{
-		"nothing needs it":                  {before: nil, primary: reports("AA"), other: empty, want: "", unfit: false, awaited: false},
-		"a database needs it":               {before: nil, primary: reports("AA", inUse), other: empty, want: "[a] true", unfit: true, awaited: true},
-		"backups need it":                   {before: nil, primary: reports("AA", former), other: empty, want: "[a] false", unfit: false, awaited: true},
-		"backups need it, and it is stuck":  {before: onA, primary: reports("AA", former), other: empty, want: "[a] false it failed", unfit: false, awaited: false},
-		"it has arrived":                    {before: onA, primary: reports("AA", inUse), other: reports("AA"), want: "[a b] true", unfit: false, awaited: false},
-		"the secondary is behind":           {before: nil, primary: reports("AA", former), other: reports("AA", inUse), want: "[a b] false", unfit: false, awaited: false},
-		"the primary is down":               {before: onA, primary: silent, other: empty, want: "[a] true it failed", unfit: true, awaited: true},
-		"a new one is copied":               {before: nil, primary: reports("AA", unused), other: empty, want: "[a] false", unfit: false, awaited: true},
-		"a new one is lost with its server": {before: newOnA, primary: silent, other: empty, want: "", unfit: false, awaited: false},
-		"a new one outlives its server":     {before: newOnA, primary: silent, other: reports("AA", former), want: "[b] false", unfit: false, awaited: false},
-		"a person has dropped it":           {before: onA, primary: empty, other: empty, want: "", unfit: false, awaited: false},
-		"it is inside a contained group":    {before: nil, primary: reports("", inUse), other: empty, want: "", unfit: false, awaited: false},
-		"the secondary starts":              {before: nil, primary: reports("AA", inUse), other: starting, want: "[a] true", unfit: false, awaited: true},
-		"the secondary is of 0.3.0":         {before: nil, primary: reports("AA", inUse), other: older, want: "[a] true", unfit: false, awaited: false},
-		"the primary is of 0.3.0":           {before: nil, primary: older, other: reports("AA", inUse), want: "[a b] true", unfit: false, awaited: false},
-		"the secondary has too many":        {before: nil, primary: reports("AA", inUse), other: cut, want: "[a] true", unfit: false, awaited: false},
+		"nothing needs it": {
+			before:  nil,
+			primary: reports("AA"),
+			other:   empty,
+			want:    "",
+			unfit:   false,
+			awaited: false,
+		},
+		"a database needs it": {
+			before:  nil,
+			primary: reports("AA", inUse),
+			other:   empty,
+			want:    "[a] true",
+			unfit:   true,
+			awaited: true,
+		},
+		"backups need it": {
+			before:  nil,
+			primary: reports("AA", former),
+			other:   empty,
+			want:    "[a] false",
+			unfit:   false,
+			awaited: true,
+		},
+		"backups need it, and it is stuck": {
+			before:  onA,
+			primary: reports("AA", former),
+			other:   empty,
+			want:    "[a] false it failed",
+			unfit:   false,
+			awaited: false,
+		},
+		"it has arrived": {
+			before:  onA,
+			primary: reports("AA", inUse),
+			other:   reports("AA"),
+			want:    "[a b] true",
+			unfit:   false,
+			awaited: false,
+		},
+		"the secondary is behind": {
+			before:  nil,
+			primary: reports("AA", former),
+			other:   reports("AA", inUse),
+			want:    "[a b] false",
+			unfit:   false,
+			awaited: false,
+		},
+		"the primary is down": {
+			before:  onA,
+			primary: silent,
+			other:   empty,
+			want:    "[a] true it failed",
+			unfit:   true,
+			awaited: true,
+		},
+		"a new one is copied": {
+			before:  nil,
+			primary: reports("AA", unused),
+			other:   empty,
+			want:    "[a] false",
+			unfit:   false,
+			awaited: true,
+		},
+		"a new one is lost with its server": {
+			before:  newOnA,
+			primary: silent,
+			other:   empty,
+			want:    "",
+			unfit:   false,
+			awaited: false,
+		},
+		"a new one outlives its server": {
+			before:  newOnA,
+			primary: silent,
+			other:   reports("AA", former),
+			want:    "[b] false",
+			unfit:   false,
+			awaited: false,
+		},
+		"a person has dropped it": {
+			before:  onA,
+			primary: empty,
+			other:   empty,
+			want:    "",
+			unfit:   false,
+			awaited: false,
+		},
+		"it is inside a contained group": {
+			before:  nil,
+			primary: reports("", inUse),
+			other:   empty,
+			want:    "",
+			unfit:   false,
+			awaited: false,
+		},
+		"the secondary starts": {
+			before:  nil,
+			primary: reports("AA", inUse),
+			other:   starting,
+			want:    "[a] true",
+			unfit:   false,
+			awaited: true,
+		},
+		"the secondary is of 0.3.0": {
+			before:  nil,
+			primary: reports("AA", inUse),
+			other:   older,
+			want:    "[a] true",
+			unfit:   false,
+			awaited: false,
+		},
+		"the primary is of 0.3.0": {
+			before:  nil,
+			primary: older,
+			other:   reports("AA", inUse),
+			want:    "[a b] true",
+			unfit:   false,
+			awaited: false,
+		},
+		"the secondary has too many": {
+			before:  nil,
+			primary: reports("AA", inUse),
+			other:   cut,
+			want:    "[a] true",
+			unfit:   false,
+			awaited: false,
+		},
 	} {
-		s := ag.Snapshot{Replicas: []ag.Replica{{Name: "a", Manager: c.primary}, {Name: "b", Manager: c.other}, {Name: "w", Mode: ag.ModeConfigurationOnly, Manager: empty}}}
+		s := ag.Snapshot{
+			Replicas: []ag.Replica{
+				{Name: "a", Manager: c.primary},
+				{Name: "b", Manager: c.other},
+				{Name: "w", Mode: ag.ModeConfigurationOnly, Manager: empty},
+			},
+		}
 		if c.primary.Reach == ag.ReachOK {
 			s.Replicas[0].Local.Role = ag.RolePrimary
 		}
@@ -56,7 +178,10 @@ func TestCertificates_Track(t *testing.T) {
 		}
 		b := s.Find("b")
 		w := s.Find("w")
-		if got != c.want || (now.Unfit(b) != "") != c.unfit || (now.Awaited(b) != "") != c.awaited || now.Unfit(w)+now.Awaited(w) != "" {
+		if got != c.want ||
+			(now.Unfit(b) != "") != c.unfit ||
+			(now.Awaited(b) != "") != c.awaited ||
+			now.Unfit(w)+now.Awaited(w) != "" {
 			t.Errorf("%s: got %q, want %q; unfit: %q; awaited: %q", name, got, c.want, now.Unfit(b), now.Awaited(b))
 		}
 	}

@@ -2,8 +2,9 @@ package ag
 
 import "time"
 
-// LagReport is how far the secondaries were behind when the primary's instance manager asked for a proof of authority. It
-// goes with each renewal of the Lease and each failsafe question, so that it outlives the primary and the controller.
+// LagReport is how far the secondaries were behind when the primary's instance manager asked for a proof
+// of authority. It goes with each renewal of the Lease and each failsafe question, so that it outlives
+// the primary and the controller.
 // A report is never changed after it was made.
 type LagReport struct {
 	// Replica is the primary, and Epoch its grant. Only one run of an instance manager has that grant.
@@ -16,7 +17,8 @@ type LagReport struct {
 	// Peers are the replicas that the primary asks when the API server is away. Need of them are a proof.
 	Peers []string `json:"peers,omitempty"`
 	Need  int      `json:"need,omitempty"`
-	// Behind has, by replica, the seconds before At for which it may lack commits. Of one that is absent, nothing is known.
+	// Behind has, by replica, the seconds before At for which it may lack commits. Of one that is absent,
+	// nothing is known.
 	Behind map[string]int64 `json:"behind,omitempty"`
 }
 

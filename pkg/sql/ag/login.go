@@ -73,12 +73,14 @@ func (p ServerPermission) Compare(o ServerPermission) int {
 	return cmp.Or(p.compareSubject(o), -cmp.Compare(p.strength(), o.strength()))
 }
 
-// Sort orders roles and permissions, so that equal logins are equal values. A server has a permission once for each login
-// that has granted it: the strongest one counts.
+// Sort orders roles and permissions, so that equal logins are equal values. A server has a permission once for each
+// login that has granted it: the strongest one counts.
 func (l *Login) Sort() {
 	slices.Sort(l.Roles)
 	slices.SortFunc(l.Permissions, ServerPermission.Compare)
-	l.Permissions = slices.CompactFunc(l.Permissions, func(a, b ServerPermission) bool { return a.compareSubject(b) == 0 })
+	l.Permissions = slices.CompactFunc(l.Permissions, func(a, b ServerPermission) bool {
+		return a.compareSubject(b) == 0
+	})
 }
 
 // ServerObjects is what a manager says of the logins on its server.
@@ -97,8 +99,8 @@ type ServerObjects struct {
 	JobCount int      `json:"jobCount,omitempty"`
 	// Running are jobs that have run for a minute or longer, at most fifty.
 	Running []string `json:"running,omitempty"`
-	// Idle are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing, because the group
-	// prefers another replica for backups.
+	// Idle are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing, because the
+	// group prefers another replica for backups.
 	Idle []string `json:"idle,omitempty"`
 	// Lost are logins that were changed here, as the last primary, too late for the new one. They are told for
 	// some minutes.

@@ -13,11 +13,19 @@ import (
 func TestLogin_HasEachPermissionOnce(t *testing.T) {
 	t.Parallel()
 	l := ag.Login{Permissions: []ag.ServerPermission{
-		{State: "GRANT", Name: "VIEW SERVER STATE"}, {State: "GRANT", Name: "ALTER TRACE"}, {State: "GRANT_WITH_GRANT_OPTION", Name: "VIEW SERVER STATE"},
-		{State: "GRANT", Name: "IMPERSONATE", On: "web"}, {State: "DENY", Name: "ALTER TRACE"}, {State: "GRANT", Name: "IMPERSONATE", On: "web"},
+		{State: "GRANT", Name: "VIEW SERVER STATE"},
+		{State: "GRANT", Name: "ALTER TRACE"},
+		{State: "GRANT_WITH_GRANT_OPTION", Name: "VIEW SERVER STATE"},
+		{State: "GRANT", Name: "IMPERSONATE", On: "web"},
+		{State: "DENY", Name: "ALTER TRACE"},
+		{State: "GRANT", Name: "IMPERSONATE", On: "web"},
 	}}
 	l.Sort()
-	want := []ag.ServerPermission{{State: "DENY", Name: "ALTER TRACE"}, {State: "GRANT_WITH_GRANT_OPTION", Name: "VIEW SERVER STATE"}, {State: "GRANT", Name: "IMPERSONATE", On: "web"}}
+	want := []ag.ServerPermission{
+		{State: "DENY", Name: "ALTER TRACE"},
+		{State: "GRANT_WITH_GRANT_OPTION", Name: "VIEW SERVER STATE"},
+		{State: "GRANT", Name: "IMPERSONATE", On: "web"},
+	}
 	if d := cmp.Diff(want, l.Permissions); d != "" {
 		t.Error(d)
 	}
@@ -52,7 +60,11 @@ func TestPasswordHash_DoesNotReachTheOperator(t *testing.T) {
 		t.Fatal("a login has no hash: this test finds nothing")
 	}
 	clear(seen)
-	for _, x := range []reflect.Type{reflect.TypeFor[ag.Manager](), reflect.TypeFor[ag.TaskAnswer](), reflect.TypeFor[ag.DatabaseRecord]()} {
+	for _, x := range []reflect.Type{
+		reflect.TypeFor[ag.Manager](),
+		reflect.TypeFor[ag.TaskAnswer](),
+		reflect.TypeFor[ag.DatabaseRecord](),
+	} {
 		if walk(x) {
 			t.Errorf("%s may hold a hash", x)
 		}

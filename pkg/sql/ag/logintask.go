@@ -26,23 +26,26 @@ type LoginTask struct {
 	Earlier []Password `json:"earlier,omitempty"`
 	// SID of the application's login, in hexadecimal digits, once there was one.
 	SID string `json:"sid,omitempty"`
-	// Asked: a person has asked for the new password. The login with the SID gets it whatever it has now, and is created
-	// again if it was dropped.
+	// Asked: a person has asked for the new password. The login with the SID gets it whatever it has now, and is
+	// created again if it was dropped.
 	Asked bool `json:"asked,omitempty"`
-	// Unused: applications wait for their first connection Secret, and a person has written the password. The login with the
-	// SID gets it whatever it has now. For a Windows login: no task has succeeded yet, so the login with the SID may not exist.
+	// Unused: applications wait for their first connection Secret, and a person has written the password.
+	// The login with the SID gets it whatever it has now. For a Windows login: no task has succeeded yet,
+	// so the login with the SID may not exist.
 	Unused bool `json:"unused,omitempty"`
 	// Apply: users get the roles that they lack. Otherwise a person has taken them away, and they are only told.
 	Apply     bool            `json:"apply,omitempty"`
 	Databases []LoginDatabase `json:"databases,omitempty"`
-	// Object is the UID of the login's object. What the operator has granted for an earlier object is not this one's to revoke.
+	// Object is the UID of the login's object. What the operator has granted for an earlier object is not
+	// this one's to revoke.
 	Object string `json:"object,omitempty"`
-	// ObjectName is the name of that object. The backups record it, so that an object of this name gets the login again on a
-	// server that was restored from them.
+	// ObjectName is the name of that object. The backups record it, so that an object of this name gets the login again
+	// on a server that was restored from them.
 	ObjectName string `json:"objectName,omitempty"`
 	// EarlierSID is that of the login that an earlier object of the same name had. That login is not newly adopted.
 	EarlierSID string `json:"earlierSID,omitempty"`
-	// Granted is what earlier answers have told of the operator's grants. Exact: what Databases does not name of it is revoked.
+	// Granted is what earlier answers have told of the operator's grants. Exact: what Databases does not
+	// name of it is revoked.
 	Granted []LoginGrant `json:"granted,omitempty"`
 	Exact   bool         `json:"exact,omitempty"`
 	// Delete: the login with the SID is dropped, and then its users in the databases of Databases and Granted.

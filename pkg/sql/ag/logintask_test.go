@@ -15,9 +15,13 @@ func TestPassword_IsInJSONAlone(t *testing.T) {
 	slog.New(slog.NewJSONHandler(&log, nil)).Info("x", "password", task.Login.Password)
 	slog.New(slog.NewTextHandler(&log, nil)).Info("x", "password", task.Login.Password)
 	for _, printed := range []string{
-		log.String(), fmt.Sprintf("%v %+v %#v", *task.Login, *task.Login, *task.Login), fmt.Sprintf("%s %q %x", task.Login.Password, task.Login.Password, task.Login.Password),
+		log.String(),
+		fmt.Sprintf("%v %+v %#v", *task.Login, *task.Login, *task.Login),
+		fmt.Sprintf("%s %q %x", task.Login.Password, task.Login.Password, task.Login.Password),
 	} {
-		if strings.Contains(printed, "hidden") || strings.Contains(printed, "68696464") || !strings.Contains(printed, "…") {
+		if strings.Contains(printed, "hidden") ||
+			strings.Contains(printed, "68696464") ||
+			!strings.Contains(printed, "…") {
 			t.Errorf("printed as %s", printed)
 		}
 	}

@@ -18,8 +18,8 @@ type MasterKeyTask struct {
 	Copy bool `json:"copy,omitempty"`
 }
 
-// MasterKeyReport is what the primary sees of a database's master key. While it stays the same, a password that was proven and
-// stored still opens the key.
+// MasterKeyReport is what the primary sees of a database's master key. While it stays the same, a password that was
+// proven and stored still opens the key.
 type MasterKeyReport struct {
 	Family  string `json:"family"`
 	Grouped bool   `json:"grouped,omitempty"`

@@ -7,7 +7,9 @@ var (
 	// Roles is role of sys.dm_hadr_availability_replica_states.
 	Roles = []Role{RoleResolving, RolePrimary, RoleSecondary}
 	// OperationalStates is operational_state of the same view.
-	OperationalStates = []string{OperationalPendingFailover, OperationalPending, "ONLINE", OperationalOffline, "FAILED", "FAILED_NO_QUORUM"}
+	OperationalStates = []string{
+		OperationalPendingFailover, OperationalPending, "ONLINE", OperationalOffline, "FAILED", "FAILED_NO_QUORUM",
+	}
 	// Healths is synchronization_health of the same view.
 	Healths = []string{"NOT_HEALTHY", "PARTIALLY_HEALTHY", "HEALTHY"}
 	// Modes is availability_mode of sys.availability_replicas; 2 and 3 do not exist.
@@ -15,11 +17,15 @@ var (
 	// SyncStates is synchronization_state of sys.dm_hadr_database_replica_states.
 	SyncStates = []SyncState{SyncNotSynchronizing, SyncSynchronizing, SyncSynchronized, SyncReverting, SyncInitializing}
 	// SuspendReasons is suspend_reason of the same view.
-	SuspendReasons = []string{SuspendedByUser, SuspendedByPartner, "SUSPEND_FROM_REDO", "SUSPEND_FROM_CAPTURE",
-		"SUSPEND_FROM_APPLY", SuspendedBeforeRestart, "SUSPEND_FROM_UNDO", SuspendedLogsDiffer, SuspendedNoCommonLog}
+	SuspendReasons = []string{
+		SuspendedByUser, SuspendedByPartner, "SUSPEND_FROM_REDO", "SUSPEND_FROM_CAPTURE",
+		"SUSPEND_FROM_APPLY", SuspendedBeforeRestart, "SUSPEND_FROM_UNDO", SuspendedLogsDiffer, SuspendedNoCommonLog,
+	}
 	// DatabaseStates is state of sys.databases, and database_state of copies.
-	DatabaseStates = []DatabaseState{DatabaseOnline, DatabaseRestoring, DatabaseRecovering, DatabaseRecoveryPending,
-		DatabaseSuspect, DatabaseEmergency, DatabaseOffline}
+	DatabaseStates = []DatabaseState{
+		DatabaseOnline, DatabaseRestoring, DatabaseRecovering, DatabaseRecoveryPending,
+		DatabaseSuspect, DatabaseEmergency, DatabaseOffline,
+	}
 	// EndpointStates is state of sys.database_mirroring_endpoints.
 	EndpointStates = []EndpointState{EndpointStarted, EndpointStopped, EndpointDisabled}
 )

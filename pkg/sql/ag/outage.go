@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// assumedRate, in bytes a second, stands for the speed of a rollback, and of a redo that SQL Server has not measured.
+	// assumedRate, in bytes a second, stands for the speed of a rollback, and of a redo that SQL Server
+	// has not measured.
 	assumedRate = 50 << 20
 	// shortSeconds is the longest redo or rollback that no decision cares about.
 	shortSeconds = 10
@@ -21,7 +22,8 @@ const (
 // Outage estimates the work that SQL Server adds to a change of the primary. Values that are unknown are nil.
 type Outage struct {
 	Target string `json:"target"`
-	// RedoBytes is the sum of the target's redo queues. RedoSeconds is the time of the slowest, because databases recover in parallel.
+	// RedoBytes is the sum of the target's redo queues. RedoSeconds is the time of the slowest, because
+	// databases recover in parallel.
 	RedoBytes   *int64 `json:"redoBytes"`
 	RedoSeconds *int64 `json:"redoSeconds"`
 	// RateAssumed is true if SQL Server reports no redo rate for that database.
@@ -86,26 +88,29 @@ func (o Outage) RollbackText() string {
 		return "under 1s of rollback"
 	}
 	return fmt.Sprintf("roughly %s of rollback in %s (%s of log; oldest open transaction %s)",
-		humanize.Seconds(*o.RollbackSeconds), o.Open.Database, humanize.Size(o.Open.LogBytes), humanize.Seconds(o.Open.OldestSeconds))
+		humanize.Seconds(*o.RollbackSeconds), o.Open.Database, humanize.Size(o.Open.LogBytes),
+		humanize.Seconds(o.Open.OldestSeconds))
 }
 
 func (o Outage) String() string { return o.RedoText() + ", " + o.RollbackText() }
 
 // RedoesLonger reports whether r is known to need clearly more time for its redo queues than o.
 func (r *Replica) RedoesLonger(o *Replica) bool {
-	own, other := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds, EstimateOutage(o.Name, o.Local.Databases, nil).RedoSeconds
+	own, other := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds,
+		EstimateOutage(o.Name, o.Local.Databases, nil).RedoSeconds
 	return own != nil && other != nil && *own > *other+shortSeconds
 }
 
-// MoveWait times the wait of a move that nothing forces. It is kept in the process, and the zero value is ready for use.
+// MoveWait times the wait of a move that nothing forces. It is kept in the process, and the zero value is
+// ready for use.
 type MoveWait struct {
 	Epoch int64     `json:"epoch"`
 	Since time.Time `json:"since"`
 	Last  time.Time `json:"last"`
 }
 
-// Holds returns why the primary of this epoch does not move to the target yet, or "". What is unknown holds nothing. The text has
-// no measured value, because it is written to the status.
+// Holds returns why the primary of this epoch does not move to the target yet, or "". What is unknown holds nothing.
+// The text has no measured value, because it is written to the status.
 func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) string {
 	o := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
 	if !o.Long() {

@@ -23,8 +23,8 @@ const (
 	hashRounds = 100_000
 )
 
-// Known tells whether [PasswordHash.Of] can say anything of it: servers before 2012 had another version, and a later one
-// may have a new one.
+// Known tells whether [PasswordHash.Of] can say anything of it: servers before 2012 had another version, and a later
+// one may have a new one.
 func (h PasswordHash) Known() bool {
 	return len(h) == hashHeader+sha512.Size && (h[0] == 2 || h[0] == 3)
 }

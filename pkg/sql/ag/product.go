@@ -16,7 +16,8 @@ type Product struct {
 	Edition string `json:"edition"`
 	// OldLevels are user databases whose compatibility level is below that of the version, at most 50.
 	OldLevels []DatabaseLevel `json:"oldLevels,omitempty"`
-	// AutoClose are user databases with AUTO_CLOSE, and NearLimit those for which [Edition.NearLimit] is true; at most 50 each.
+	// AutoClose are user databases with AUTO_CLOSE, and NearLimit those for which [Edition.NearLimit] is
+	// true; at most 50 each.
 	AutoClose []string `json:"autoClose,omitempty"`
 	NearLimit []string `json:"nearLimit,omitempty"`
 }
@@ -40,7 +41,8 @@ func Major(version string) int {
 // NewerMajor reports whether version a has a newer major version than b. It is false if either is unknown.
 func NewerMajor(a, b string) bool { return Major(b) > 0 && Major(a) > Major(b) }
 
-// Upgrades reports whether making this replica the primary in place of p upgrades the databases, which cannot be undone.
+// Upgrades reports whether making this replica the primary in place of p upgrades the databases, which
+// cannot be undone.
 func (r *Replica) Upgrades(p *Replica) bool {
 	return r != nil && p != nil && NewerMajor(r.Local.Version, p.Local.Version)
 }

@@ -17,12 +17,24 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 		want []string
 	}{
 		{name: "all have answered", err: nil, want: []string{"ag1-0", "ag1-1", "ag1-2"}},
-		{name: "one has not", err: &ag.Error{Kind: ag.ErrTimeout, Failed: []string{"ag1-1"}}, want: []string{"ag1-0", "ag1-2"}},
-		{name: "an error that names nobody is no answer of anybody", err: &ag.Error{Kind: ag.ErrUnknown}, want: []string{"ag1-0"}},
+		{
+			name: "one has not",
+			err:  &ag.Error{Kind: ag.ErrTimeout, Failed: []string{"ag1-1"}},
+			want: []string{"ag1-0", "ag1-2"},
+		},
+		{
+			name: "an error that names nobody is no answer of anybody",
+			err:  &ag.Error{Kind: ag.ErrUnknown},
+			want: []string{"ag1-0"},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			next := ag.Authority{Operation: &ag.Operation{Promises: ag.Promises{Epoch: 7, Replicas: []string{"ag1-0", "ag1-1", "ag1-2"}}}}
+			next := ag.Authority{
+				Operation: &ag.Operation{
+					Promises: ag.Promises{Epoch: 7, Replicas: []string{"ag1-0", "ag1-1", "ag1-2"}},
+				},
+			}
 			swap := ag.Swap{Next: next}.Promised(asked.Replicas, asked.Answered(c.err))
 			if diff := cmp.Diff(c.want, swap.Next.Operation.Promises.Replicas); diff != "" {
 				t.Error(diff)

@@ -16,8 +16,8 @@ type DatabaseRecord struct {
 	Wanted []WantedCopy `json:"wanted,omitempty"`
 }
 
-// UnsavedLog is a transaction log that only a log backup truncates, with the percentage of the volume that was written to
-// it since the last one.
+// UnsavedLog is a transaction log that only a log backup truncates, with the percentage of the volume that was written
+// to it since the last one.
 type UnsavedLog struct {
 	Database string `json:"database"`
 	Percent  int    `json:"percent"`

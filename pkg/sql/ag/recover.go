@@ -2,8 +2,8 @@ package ag
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 
-// RecoverTask is about bringing a whole server back from a store. The answer is Running with a report, whatever the stage. The
-// manager keeps the plan and its progress on the volume, and the secrets of the newest task only in memory.
+// RecoverTask is about bringing a whole server back from a store. The answer is Running with a report, whatever the
+// stage. The manager keeps the plan and its progress on the volume, and the secrets of the newest task only in memory.
 type RecoverTask struct {
 	Step RecoverStep `json:"step"`
 	// The other members are set for [RecoverRestore] and [RecoverCertificates].

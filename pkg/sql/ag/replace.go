@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// ReplaceTask puts a database that is restored from backups in the place of the live one. It goes to the primary, again and
-// again until the answer is Done or Failed. Another primary continues it, or says why it cannot.
+// ReplaceTask puts a database that is restored from backups in the place of the live one. It goes to the primary, again
+// and again until the answer is Done or Failed. Another primary continues it, or says why it cannot.
 type ReplaceTask struct {
 	// Identity names the replacement for its whole life.
 	Identity string `json:"identity"`
@@ -17,8 +17,8 @@ type ReplaceTask struct {
 	Live   backup.LiveDatabase `json:"live"`
 	// At is when the replacement was requested. The names of both databases contain it.
 	At time.Time `json:"at"`
-	// Allowed is how far the manager may go. The caller stores a stage before it allows it, so that the next primary learns
-	// what an earlier one can have done.
+	// Allowed is how far the manager may go. The caller stores a stage before it allows it, so that the next primary
+	// learns what an earlier one can have done.
 	Allowed ReplaceStage `json:"allowed,omitempty"`
 	// Cancel has no effect once the swap has begun.
 	Cancel bool `json:"cancel,omitempty"`

@@ -8,9 +8,10 @@ import (
 
 // RestoreTask creates one database from backups. It never changes a database that it did not create.
 //
-// The answers are: Running; Refused with obstacles, if nothing was begun; Failed, after everything was removed again; and
-// Done. The manager remembers Done and Failed by Identity, also across restarts, so a restore happens at most once on a
-// server. It keeps running without requests. After a restart of the manager it continues when the task is sent again.
+// The answers are: Running; Refused with obstacles, if nothing was begun; Failed, after everything was
+// removed again; and Done. The manager remembers Done and Failed by Identity, also across restarts, so a
+// restore happens at most once on a server. It keeps running without requests. After a restart of the
+// manager it continues when the task is sent again.
 type RestoreTask struct {
 	// Identity names the restore for its whole life, for example by the UID of an object. Task.ID is not used for that.
 	Identity string        `json:"identity"`
@@ -20,8 +21,8 @@ type RestoreTask struct {
 	Outcome RestoreOutcome `json:"outcome"`
 	// Import is set if the backups are files of another server.
 	Import *ImportTask `json:"import,omitempty"`
-	// Cancel stops the restore and removes what it has created. Only Identity is needed. A restore that has finished is left
-	// as it is, and its answer has the time of that.
+	// Cancel stops the restore and removes what it has created. Only Identity is needed. A restore that has finished is
+	// left as it is, and its answer has the time of that.
 	Cancel bool `json:"cancel,omitempty"`
 }
 
@@ -29,8 +30,8 @@ type RestoreTask struct {
 type RestoreOutcome string
 
 const (
-	// RestoreBeside leaves a copy to look at: recovered, in SIMPLE recovery, and marked so that it neither joins the group nor
-	// gets backups.
+	// RestoreBeside leaves a copy to look at: recovered, in SIMPLE recovery, and marked so that it neither joins the
+	// group nor gets backups.
 	RestoreBeside RestoreOutcome = "Beside"
 	// RestoreOrdinary leaves a recovered database like any other.
 	RestoreOrdinary RestoreOutcome = "Ordinary"
@@ -40,8 +41,8 @@ const (
 
 // Restores names the databases of a server that restores have created and that need other treatment than ordinary ones.
 type Restores struct {
-	// Beside are the copies to look at, finished or not. Running are the other databases that a restore, a replacement or a join
-	// from the store is still working on.
+	// Beside are the copies to look at, finished or not. Running are the other databases that a restore, a replacement
+	// or a join from the store is still working on.
 	Beside  []string `json:"beside,omitempty"`
 	Running []string `json:"running,omitempty"`
 }

@@ -2,8 +2,8 @@ package ag
 
 import "time"
 
-// TaskReconnect has a synchronous secondary step aside, restart its mirroring endpoint and resume its databases. A certificate
-// matters only at a new handshake, and this forces one for which no commit waits.
+// TaskReconnect has a synchronous secondary step aside, restart its mirroring endpoint and resume its databases. A
+// certificate matters only at a new handshake, and this forces one for which no commit waits.
 const TaskReconnect TaskKind = "reconnect"
 
 // ReconnectTask is the document of [TaskReconnect].

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// KnownReplica is a replica that the group has, with its last settings in the spec. The memory keeps them by ordinal, so
-// that a shorter list in the spec removes nothing by itself.
+// KnownReplica is a replica that the group has, with its last settings in the spec. The memory keeps them by ordinal,
+// so that a shorter list in the spec removes nothing by itself.
 type KnownReplica struct {
 	Name        string `json:"name"`
 	DisplayName string `json:"displayName,omitempty"`

@@ -70,7 +70,8 @@ type Pod struct {
 	NodeDraining bool   `json:"nodeDraining,omitempty"` // see [Node].Draining
 	Phase        string `json:"phase,omitempty"`
 	Ready        bool   `json:"ready,omitempty"`
-	// ReadySince is when the kubelet last saw it become ready, by its node's clock, in whole seconds; zero when not ready.
+	// ReadySince is when the kubelet last saw it become ready, by its node's clock, in whole seconds;
+	// zero when not ready.
 	ReadySince  time.Time `json:"readySince,omitempty"`
 	Terminating bool      `json:"terminating,omitempty"`
 	// EndedBy says who has asked a terminating pod to stop, as a clause for people. No decision depends on it.
@@ -124,7 +125,8 @@ type Manager struct {
 	HighestSwaps int64 `json:"highestSwaps,omitempty"`
 	// GrantedAgo is how long ago it first saw itself holder of the present epoch; zero when it does not hold.
 	GrantedAgo time.Duration `json:"grantedAgo,omitempty"`
-	// LastFailsafeAgo is how long ago it last answered a failsafe question of another holder; negative when never in this run.
+	// LastFailsafeAgo is how long ago it last answered a failsafe question of another holder; negative
+	// when never in this run.
 	LastFailsafeAgo time.Duration `json:"lastFailsafeAgo,omitempty"`
 	// SealedEpoch: it refuses failsafe answers to holders below this epoch.
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
@@ -145,8 +147,8 @@ type Manager struct {
 	Removed []string `json:"removed,omitempty"`
 	// Missing are declared databases that existed before and that its server does not have, at most 50.
 	Missing []MissingDatabase `json:"missing,omitempty"`
-	// ReleasedVolumes are the kinds of volumes that its pod mounts, that are no longer in the spec, and that its server no
-	// longer needs; absent below level 3.
+	// ReleasedVolumes are the kinds of volumes that its pod mounts, that are no longer in the spec, and that its server
+	// no longer needs; absent below level 3.
 	ReleasedVolumes []string `json:"releasedVolumes,omitempty"`
 	// UnsavedLogs fill much of the volume, and wait for a log backup.
 	UnsavedLogs []UnsavedLog `json:"unsavedLogs,omitempty"`
@@ -167,8 +169,8 @@ type Manager struct {
 	Users *Users `json:"users,omitempty"`
 	// Damaged are databases of its server with damaged pages, at most 50; absent below level 3.
 	Damaged []DamagedDatabase `json:"damaged,omitempty"`
-	// NotOnline has the worst first, at most 50; absent in releases before 0.4.0. StatesUnread is true on a secondary, and until
-	// they were read.
+	// NotOnline has the worst first, at most 50; absent in releases before 0.4.0. StatesUnread is true on a secondary,
+	// and until they were read.
 	NotOnline    []NotOnline `json:"notOnline,omitempty"`
 	StatesUnread bool        `json:"statesUnread,omitempty"`
 	// Product is absent until it was read, and in releases before 0.3.0.
@@ -198,7 +200,8 @@ type Manager struct {
 	// Lag is the newest report of lag that it has got; absent below level 3.
 	Lag HeardLag `json:"lag,omitzero"`
 	// Change rises within one run whenever its server or this status differs in something that a pass acts on; see
-	// [Glance]. It is 0 if the manager does not count: below level 3, on a standalone server, and with renewSeconds above 2.
+	// [Glance]. It is 0 if the manager does not count: below level 3, on a standalone server, and with
+	// renewSeconds above 2.
 	Change int64 `json:"change,omitempty"`
 	// MeasuredAgo is the age of the newest reading of its server that Change covers.
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
@@ -206,7 +209,8 @@ type Manager struct {
 
 // SuspendedForStop tells whether the replica's instance manager suspended this copy, and no person or FORCE did.
 func (r *Replica) SuspendedForStop(db Database) bool {
-	return (db.SuspendReason == SuspendedByUser || db.SuspendReason == SuspendedBeforeRestart) && slices.Contains(r.Manager.Suspended, db.Name)
+	return (db.SuspendReason == SuspendedByUser || db.SuspendReason == SuspendedBeforeRestart) &&
+		slices.Contains(r.Manager.Suspended, db.Name)
 }
 
 // ServerStopping is the word of [Manager].Server for a server that is being stopped, or is about to be.

@@ -8,10 +8,12 @@ import (
 	"time"
 )
 
-// Succession records which primary continued which, and from where in the log. Backups need it to continue through a failover.
+// Succession records which primary continued which, and from where in the log. Backups need it to
+// continue through a failover.
 // No decision about roles reads it.
 type Succession struct {
-	// Epoch and Holder, a [Run.Identity], name the grant for which it holds. Older releases leave it unchanged when they grant.
+	// Epoch and Holder, a [Run.Identity], name the grant for which it holds. Older releases leave it
+	// unchanged when they grant.
 	Epoch  int64  `json:"epoch"`
 	Holder string `json:"holder,omitempty"`
 	// Previous is the newest earlier epoch that is not proven to have had no primary.
@@ -35,8 +37,8 @@ type TermStart struct {
 	Positions Positions `json:"positions,omitempty"`
 }
 
-// Succession returns a copy of the note for the present grant, and whether there is one. Without one it knows only that no
-// primary can lie between two consecutive epochs.
+// Succession returns a copy of the note for the present grant, and whether there is one. Without one it knows only that
+// no primary can lie between two consecutive epochs.
 func (a Authority) Succession() (Succession, bool) {
 	if a.Notes != nil {
 		if s := a.Notes.Succession; s.Epoch == a.Epoch && s.Holder == a.Holder.Identity() {
@@ -55,8 +57,8 @@ func (s Succession) Start(epoch int64) (TermStart, bool) {
 	return TermStart{}, false
 }
 
-// Positions has an LSN for each database: a [Position] after the other. It is one text with hashes for names, because each renewal
-// of the Lease carries it.
+// Positions has an LSN for each database: a [Position] after the other. It is one text with hashes for names, because
+// each renewal of the Lease carries it.
 type Positions string
 
 // Position is the entry of one database, of at most 35 bytes.

@@ -108,7 +108,8 @@ type MemberTask struct {
 	Contained bool `json:"contained,omitempty"`
 	// Replica is this server, as the configuration lists it.
 	Replica ConfiguredReplica `json:"replica"`
-	// FromStore are restored from the backup store, if the server lacks them. NoSeeding: the group may not create databases here.
+	// FromStore are restored from the backup store, if the server lacks them. NoSeeding: the group may
+	// not create databases here.
 	FromStore []WantedCopy `json:"fromStore,omitempty"`
 	NoSeeding bool         `json:"noSeeding,omitempty"`
 }
@@ -228,8 +229,10 @@ func PersonNeeded(text string) (reason, message string) {
 // NeedsPerson reports whether a reason is one that only a person can solve.
 func NeedsPerson(reason string) bool {
 	switch reason {
-	case ReasonJoinNeedsConsent, ReasonCopyInTheWay, ReasonRemoved, ReasonDropped, ReasonHistoryUnknown, ReasonOnAnotherReplica, ReasonInUse, ReasonNoSpace, ReasonMasterKeyBlocked,
-		ReasonPasswordDiffers, ReasonWeakPassword, ReasonNameTaken, ReasonRenamed, ReasonRoleRefused, ReasonLoginRefused, ReasonAccountNotFound, ReasonDatabaseUnsafe, ReasonCertificateMissing:
+	case ReasonJoinNeedsConsent, ReasonCopyInTheWay, ReasonRemoved, ReasonDropped, ReasonHistoryUnknown,
+		ReasonOnAnotherReplica, ReasonInUse, ReasonNoSpace, ReasonMasterKeyBlocked,
+		ReasonPasswordDiffers, ReasonWeakPassword, ReasonNameTaken, ReasonRenamed, ReasonRoleRefused,
+		ReasonLoginRefused, ReasonAccountNotFound, ReasonDatabaseUnsafe, ReasonCertificateMissing:
 		return true
 	}
 	return false

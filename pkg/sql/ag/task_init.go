@@ -5,7 +5,8 @@ import (
 	"io"
 )
 
-// TaskInit creates a database and runs its init scripts, or looks at how far they came. [Task.Database] names the database.
+// TaskInit creates a database and runs its init scripts, or looks at how far they came. [Task.Database]
+// names the database.
 // It is a kind of its own so that an older instance manager refuses it, instead of creating an empty database.
 const TaskInit TaskKind = "init"
 

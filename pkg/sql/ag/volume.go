@@ -1,7 +1,7 @@
 package ag
 
-// VolumeLoss is why a replica's copy of the databases is lost or about to be, as Kubernetes shows it. The data volume and the
-// log volume are one unit: the loss of either is the loss of the copy.
+// VolumeLoss is why a replica's copy of the databases is lost or about to be, as Kubernetes shows it. The data volume
+// and the log volume are one unit: the loss of either is the loss of the copy.
 type VolumeLoss string
 
 const (

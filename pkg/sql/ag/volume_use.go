@@ -6,12 +6,13 @@ import "time"
 type VolumeUse struct {
 	// Kind is data, log, tempdb or backup.
 	Kind string `json:"kind"`
-	// TotalBytes is the size of the file system. It includes blocks that are reserved, and so neither used nor available.
+	// TotalBytes is the size of the file system. It includes blocks that are reserved, and so neither
+	// used nor available.
 	TotalBytes     int64 `json:"totalBytes"`
 	UsedBytes      int64 `json:"usedBytes"`
 	AvailableBytes int64 `json:"availableBytes"`
-	// BytesPerSecond is how fast the volume fills, without backups that wait for their upload. Zero means that no steady
-	// growth was seen, which is also so just after a start.
+	// BytesPerSecond is how fast the volume fills, without backups that wait for their upload. Zero means that no
+	// steady growth was seen, which is also so just after a start.
 	BytesPerSecond float64 `json:"bytesPerSecond,omitempty"`
 	// Ago is the age of the measurement.
 	Ago time.Duration `json:"ago,omitempty"`
@@ -29,15 +30,15 @@ func (u VolumeUse) Percent() float64 {
 	return 100 * float64(u.UsedBytes) / float64(max(u.SizeBytes(), 1))
 }
 
-// Full reports whether a database file may be unable to grow. Files grow in steps, by default of 64 MB, so the last blocks are
-// rarely used.
+// Full reports whether a database file may be unable to grow. Files grow in steps, by default of 64 MB, so the last
+// blocks are rarely used.
 func (u VolumeUse) Full() bool {
 	const step = 64 << 20
 	return u.Percent() >= 99 || (u.Percent() >= 90 && u.AvailableBytes < step)
 }
 
-// FullIn returns the time from now until the volume is full at its current rate. It returns false if there is no forecast, or
-// if that takes more than a year.
+// FullIn returns the time from now until the volume is full at its current rate. It returns false if there is no
+// forecast, or if that takes more than a year.
 func (u VolumeUse) FullIn() (time.Duration, bool) {
 	const year = 365 * 24 * time.Hour
 	if u.BytesPerSecond <= 0 || float64(u.AvailableBytes) > u.BytesPerSecond*year.Seconds() {

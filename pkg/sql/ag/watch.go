@@ -74,7 +74,8 @@ type PromotionSighting struct {
 	// RedoKB and NotOnline are the lowest redo queue and number of databases that were left.
 	RedoKB    int64 `json:"redoKB,omitempty"`
 	NotOnline int64 `json:"notOnline,omitempty"`
-	// Progressed is when one of them last fell, or the failover was first seen pending. Active is the last sign of either.
+	// Progressed is when one of them last fell, or the failover was first seen pending. Active is the
+	// last sign of either.
 	Progressed time.Duration `json:"progressed,omitempty"`
 	Active     time.Duration `json:"active,omitempty"`
 }

@@ -43,7 +43,11 @@ func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing
 		b.until("the group again, with a copy on the blank volume", e, 90*time.Second, func(r agops.Report) bool {
 			p := r.Snapshot.Primaries()
 			x := r.Snapshot.Find("ag1-0")
-			return len(p) == 1 && p[0] == "ag1-1" && x.Remote != nil && len(x.Remote.Databases) == 1 && x.Remote.Databases[0].Sync == ag.SyncSynchronized
+			return len(p) == 1 &&
+				p[0] == "ag1-1" &&
+				x.Remote != nil &&
+				len(x.Remote.Databases) == 1 &&
+				x.Remote.Databases[0].Sync == ag.SyncSynchronized
 		})
 	})
 }
@@ -59,8 +63,12 @@ func TestOnServersARequestIsAnsweredWhereTheGroupCannotBeMade(t *testing.T) {
 		b.start(1)
 		b.forgotten()
 		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-		r := b.until("an answer", b.engine(), 60*time.Second, func(r agops.Report) bool { return r.Memory.LastResult != nil })
-		if got := r.Memory.LastResult; got.ID != "move" || got.Result != "Refused" || !strings.Contains(got.Message, "ag1-0 does not answer") {
+		r := b.until("an answer", b.engine(), 60*time.Second, func(r agops.Report) bool {
+			return r.Memory.LastResult != nil
+		})
+		if got := r.Memory.LastResult; got.ID != "move" ||
+			got.Result != "Refused" ||
+			!strings.Contains(got.Message, "ag1-0 does not answer") {
 			t.Errorf("answer %+v", got)
 		}
 	})

@@ -21,12 +21,19 @@ func (e *Engine) bringObjects(ctx context.Context, r *Report) {
 	}
 	started := e.clock.Now()
 	_, err := e.setup.task(ctx, r, target, bringPatience, ag.Task{
-		ID: fmt.Sprintf("objects/%d/%d", r.Authority.Epoch, r.Authority.Swaps), Kind: ag.TaskObjects, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch,
+		ID:    fmt.Sprintf("objects/%d/%d", r.Authority.Epoch, r.Authority.Swaps),
+		Kind:  ag.TaskObjects,
+		AGUID: r.Policy.UID,
+		Epoch: r.Authority.Epoch,
 	})
 	failed := mssql.AsError(err)
 	e.tell(Done{Key: r.Key, What: "copy logins and jobs to " + target.Name, Err: failed, Took: e.clock.Since(started)})
 	if failed != nil {
-		r.Events = append(r.Events, ag.Event{Type: ag.EventWarning, Reason: ag.EventObjectsDiffer, Message: fmt.Sprintf("%s may lack logins or jobs after the switchover: %s", target.Name, failed.Message)})
+		r.Events = append(r.Events, ag.Event{
+			Type:    ag.EventWarning,
+			Reason:  ag.EventObjectsDiffer,
+			Message: fmt.Sprintf("%s may lack logins or jobs after the switchover: %s", target.Name, failed.Message),
+		})
 	}
 }
 
@@ -36,7 +43,10 @@ func switchoverTarget(r Report) string {
 		return "" // it has begun before
 	}
 	for _, a := range r.Decision.Actions {
-		if swap, ok := a.(ag.Swap); ok && swap.Next.Operation != nil && swap.Next.Operation.Phase == ag.PhaseDemoting && swap.Next.Operation.Target != swap.Next.Operation.From {
+		if swap, ok := a.(ag.Swap); ok &&
+			swap.Next.Operation != nil &&
+			swap.Next.Operation.Phase == ag.PhaseDemoting &&
+			swap.Next.Operation.Target != swap.Next.Operation.From {
 			return swap.Next.Operation.Target
 		}
 	}

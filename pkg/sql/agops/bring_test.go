@@ -22,7 +22,10 @@ func (f tasksFunc) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 	t.Parallel()
 	running := ag.TaskAnswer{State: ag.TaskRunning, Step: "comparing"}
-	differs := ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrConflict, Message: "1 logins differ, such as web"}}
+	differs := ag.TaskAnswer{
+		State: ag.TaskFailed,
+		Error: &ag.Error{Kind: ag.ErrConflict, Message: "1 logins differ, such as web"},
+	}
 	begin := func(phase ag.OperationPhase, from, to string) []ag.Action {
 		return []ag.Action{ag.Swap{Next: ag.Authority{Operation: &ag.Operation{Phase: phase, From: from, Target: to}}}}
 	}
@@ -33,12 +36,29 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 		took    time.Duration
 		event   string
 	}{
-		"all is equal":                        {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"), last: ag.TaskAnswer{State: ag.TaskDone}, took: 2 * taskLook},
-		"a login differs":                     {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"), last: differs, took: 2 * taskLook, event: "ag1-1 may lack logins or jobs after the switchover: 1 logins differ, such as web"},
-		"it takes too long":                   {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"), last: running, took: bringPatience, event: "comparing"},
-		"a failover waits for nothing":        {actions: begin(ag.PhaseFencing, "ag1-0", "ag1-1")},
-		"a primary that is promoted again":    {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-0")},
-		"the switchover has begun before":     {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"), under: &ag.Operation{Phase: ag.PhaseDemoting}},
+		"all is equal": {
+			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
+			last:    ag.TaskAnswer{State: ag.TaskDone},
+			took:    2 * taskLook,
+		},
+		"a login differs": {
+			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
+			last:    differs,
+			took:    2 * taskLook,
+			event:   "ag1-1 may lack logins or jobs after the switchover: 1 logins differ, such as web",
+		},
+		"it takes too long": {
+			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
+			last:    running,
+			took:    bringPatience,
+			event:   "comparing",
+		},
+		"a failover waits for nothing":     {actions: begin(ag.PhaseFencing, "ag1-0", "ag1-1")},
+		"a primary that is promoted again": {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-0")},
+		"the switchover has begun before": {
+			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
+			under:   &ag.Operation{Phase: ag.PhaseDemoting},
+		},
 		"a manager that copies nothing (yet)": {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-2")},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -56,13 +76,18 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				})
 				e := NewEngine(Options{Clock: clock.RealClock{}, Setup: &Setup{Tasks: tasks, Clock: clock.RealClock{}}})
 				r := Report{Decision: ag.Decision{Actions: x.actions}, Authority: ag.Authority{Operation: x.under}}
-				r.Snapshot.Replicas = []ag.Replica{{Name: "ag1-0"}, {Name: "ag1-1", Manager: ag.Manager{Objects: &ag.ServerObjects{}}}, {Name: "ag1-2"}}
+				r.Snapshot.Replicas = []ag.Replica{
+					{Name: "ag1-0"},
+					{Name: "ag1-1", Manager: ag.Manager{Objects: &ag.ServerObjects{}}},
+					{Name: "ag1-2"},
+				}
 				began := time.Now()
 				e.bringObjects(t.Context(), &r)
 				if took := time.Since(began); took > x.took || took < x.took-taskLook {
 					t.Errorf("took %s, want %s", took, x.took)
 				}
-				if got := len(r.Events); (got > 0) != (x.event != "") || (got > 0 && !strings.Contains(r.Events[0].Message, x.event)) {
+				if got := len(r.Events); (got > 0) != (x.event != "") ||
+					(got > 0 && !strings.Contains(r.Events[0].Message, x.event)) {
 					t.Errorf("events %+v, want %q", r.Events, x.event)
 				}
 			})

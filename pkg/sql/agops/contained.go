@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The master and msdb of a contained group are copied, compared and repaired like its other databases. This file has what differs.
+// The master and msdb of a contained group are copied, compared and repaired like its other databases.
+// This file has what differs.
 
 // msgMasterFirst refuses the copy of a database until that of the group's master has joined and recovered.
 const msgMasterFirst = 47148
@@ -18,14 +19,16 @@ const msgMasterFirst = 47148
 // canContain reports whether a server can have the policy's kind of group, and why not.
 func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 	if major := ag.Major(r.Local.Version); p.Contained && major > 0 && major < ag.FirstContainedMajor {
-		d.block(reasonNotInitialized, r.Name, "%s runs %s, and a contained group needs SQL Server 2022 or later: change spec.image", r.Name, ag.ProductName(r.Local.Version))
+		d.block(reasonNotInitialized, r.Name,
+			"%s runs %s, and a contained group needs SQL Server 2022 or later: change spec.image",
+			r.Name, ag.ProductName(r.Local.Version))
 		return false
 	}
 	return true
 }
 
-// otherContainment returns why a group that was on the volumes before does not fit spec.contained, or "". A group that has its own
-// master and msdb counts as contained, because servers before 2022 have no column that tells.
+// otherContainment returns why a group that was on the volumes before does not fit spec.contained, or "". A group that
+// has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
 func otherContainment(p ag.Policy, members []*ag.Replica) string {
 	own := ag.Contained(p.Group)
 	known := false
@@ -53,11 +56,13 @@ func otherContainment(p ag.Policy, members []*ag.Replica) string {
 func awaitsMaster(p ag.Policy, r *ag.Replica, database string) bool {
 	master := p.Containment().Master()
 	return p.Contained && !strings.EqualFold(database, master) && r.Remote != nil &&
-		!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return strings.EqualFold(x.Name, master) && x.Joined })
+		!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
+			return strings.EqualFold(x.Name, master) && x.Joined
+		})
 }
 
-// reusable reports whether an earlier contained group of this name has left its master and msdb, with the logins and jobs that its
-// databases need. It refuses what is left in part: new ones must not hide that loss.
+// reusable reports whether an earlier contained group of this name has left its master and msdb, with the logins and
+// jobs that its databases need. It refuses what is left in part: new ones must not hide that loss.
 func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server string) (bool, error) {
 	if group == "" {
 		return false, nil
@@ -77,13 +82,17 @@ func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server stri
 		}
 	}
 	if len(left) > 0 && len(online) < 2 {
-		return false, ag.NeedPerson(ag.ReasonCopyInTheWay, "an earlier contained group has left %s on %s, and its logins and jobs can be used again only if both %s and %s are online. "+
-			"Restore or recover both there; or, if you need nothing in them, drop what is left", strings.Join(left, " and "), server, group.Master(), group.MSDB())
+		return false, ag.NeedPerson(ag.ReasonCopyInTheWay,
+			"an earlier contained group has left %s on %s, and its logins and jobs can be used again only if both %s "+
+				"and %s are online. "+
+				"Restore or recover both there; or, if you need nothing in them, drop what is left",
+			strings.Join(left, " and "), server, group.Master(), group.MSDB())
 	}
 	return len(online) == 2, nil
 }
 
-// refuseSystem keeps tasks on the primary away from the group's master and msdb, under whatever spelling the server finds them.
+// refuseSystem keeps tasks on the primary away from the group's master and msdb, under whatever spelling
+// the server finds them.
 func (j *Joining) refuseSystem(ctx context.Context) error {
 	if j.Contained == "" {
 		return nil
@@ -94,19 +103,22 @@ func (j *Joining) refuseSystem(ctx context.Context) error {
 		name = d.name
 	}
 	if err == nil && j.Contained.System(name) {
-		return ag.NeedPerson(ag.ReasonNameTaken, "%s is a system database of the contained group, which the operator neither adds nor drops", name)
+		return ag.NeedPerson(ag.ReasonNameTaken,
+			"%s is a system database of the contained group, which the operator neither adds nor drops", name)
 	}
 	return err
 }
 
-// admit keeps the users of a database from losing access when it joins a contained group. Only a person accepts that some do.
+// admit keeps the users of a database from losing access when it joins a contained group. Only a person
+// accepts that some do.
 func (j *Joining) admit(ctx context.Context, name string) error {
 	if j.Contained == "" {
 		return nil
 	}
 	refused, err := j.Admit(ctx, name)
 	if err == nil && len(refused) > 0 && !j.Task.Agreed {
-		return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "logins would lose access to database %s when it joins: %s. To add it all the same: %s",
+		return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
 			name, strings.Join(refused, "; "), j.command())
 	}
 	j.Differences = append(j.Differences, refused...)

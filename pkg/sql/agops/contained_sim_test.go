@@ -21,9 +21,12 @@ import (
 // inside runs a batch as sa inside the contained group.
 func (b *bench) inside(i int, batch string) []mssql.Result {
 	b.t.Helper()
-	c, err := (&mssql.Dialer{Net: b.cluster.Nodes[i].Network()}).Dial(b.t.Context(), "127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
-		User: "sa", Database: "ag1_master", Password: func(context.Context) (string, error) { return simserver.SAPassword, nil },
-	})
+	c, err := (&mssql.Dialer{Net: b.cluster.Nodes[i].Network()}).Dial(b.t.Context(),
+		"127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
+			User:     "sa",
+			Database: "ag1_master",
+			Password: func(context.Context) (string, error) { return simserver.SAPassword, nil },
+		})
 	if err != nil {
 		b.t.Fatal(err)
 	}
@@ -55,7 +58,9 @@ func TestOnServersAContainedGroupKeepsItsLoginsWhenItIsCreatedAgain(t *testing.T
 		b.hasLoginInside(0)
 
 		b.asSA(0, tsql.DropGroup("ag1"))
-		b.await("the group to be gone", func() bool { return b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0" })
+		b.await("the group to be gone", func() bool {
+			return b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
+		})
 		b.asSA(0, "DROP DATABASE ag1_master")
 		b.forgotten()
 		b.until("a refusal", b.engine(), 90*time.Second, func(r agops.Report) bool {
@@ -78,10 +83,18 @@ func TestOnServersTheReplicasOfAContainedGroupComeBack(t *testing.T) {
 		}
 		b.until("the group", e, 120*time.Second, whole("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
-		for _, action := range []ag.Action{ag.Rejoin{Replica: "ag1-2"}, ag.Reseed{Replica: "ag1-2", Databases: []string{"ag1_master", "ag1_msdb", "app"}}} {
+		for _, action := range []ag.Action{
+			ag.Rejoin{Replica: "ag1-2"},
+			ag.Reseed{Replica: "ag1-2", Databases: []string{"ag1_master", "ag1_msdb", "app"}},
+		} {
 			r := b.until("a pass", e, 120*time.Second, whole("ag1-0"))
 			x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
-			if err := x.Execute(t.Context(), agops.Pass{Key: key, Policy: b.policy, Snapshot: r.Snapshot, Authority: r.Authority}, action); err != nil {
+			if err := x.Execute(t.Context(), agops.Pass{
+				Key:       key,
+				Policy:    b.policy,
+				Snapshot:  r.Snapshot,
+				Authority: r.Authority,
+			}, action); err != nil {
 				t.Fatal(err)
 			}
 			b.until("the copies", e, 120*time.Second, whole("ag1-0"))
@@ -118,7 +131,9 @@ func TestOnServersTheSystemDatabasesOfAContainedGroupAreRestoredManually(t *test
 		b.inside(0, "DROP LOGIN web")
 		for _, i := range []int{1, 0} {
 			b.asSA(i, tsql.DropGroup("ag1"))
-			b.await("the group to be gone", func() bool { return b.ask(i, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0" })
+			b.await("the group to be gone", func() bool {
+				return b.ask(i, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
+			})
 		}
 		for _, name := range system {
 			b.asSA(1, "DROP DATABASE "+name)

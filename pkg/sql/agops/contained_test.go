@@ -16,20 +16,47 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		local     ag.Local
 		want      string
 	}{
-		"on 2019":                   {contained: true, local: ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, want: "needs SQL Server 2022"},
-		"an ordinary group on 2019": {contained: false, local: ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, want: ""},
-		"on 2022":                   {contained: true, local: ag.Local{Role: ag.RoleNone, Version: "16.0.4195.2"}, want: ""},
-		"the field was forgotten":   {contained: false, local: ag.Local{Role: ag.RoleResolving, Databases: own}, want: "again with spec.contained"},
-		"the field was added":       {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own[:2]}, want: "again without spec.contained"},
-		"the same again":            {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own}, want: ""},
+		"on 2019": {
+			contained: true,
+			local:     ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"},
+			want:      "needs SQL Server 2022",
+		},
+		"an ordinary group on 2019": {
+			contained: false,
+			local:     ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"},
+			want:      "",
+		},
+		"on 2022": {
+			contained: true,
+			local:     ag.Local{Role: ag.RoleNone, Version: "16.0.4195.2"},
+			want:      "",
+		},
+		"the field was forgotten": {
+			contained: false,
+			local:     ag.Local{Role: ag.RoleResolving, Databases: own},
+			want:      "again with spec.contained",
+		},
+		"the field was added": {
+			contained: true,
+			local:     ag.Local{Role: ag.RoleResolving, Databases: own[:2]},
+			want:      "again without spec.contained",
+		},
+		"the same again": {
+			contained: true,
+			local:     ag.Local{Role: ag.RoleResolving, Databases: own},
+			want:      "",
+		},
 	} {
 		c.local.Reach = ag.ReachOK
 		c.local.ServerName = "shop-0"
 		c.local.HADR = true
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
-		plan := (&Setup{}).Plan(ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{})
+		plan := (&Setup{}).Plan(
+			ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{},
+		)
 		blocks := plan.Report.Blocks
-		if (c.want == "" && len(blocks) > 0) || (c.want != "" && (plan.Step != nil || len(blocks) != 1 || !strings.Contains(blocks[0].Message, c.want))) {
+		if (c.want == "" && len(blocks) > 0) ||
+			(c.want != "" && (plan.Step != nil || len(blocks) != 1 || !strings.Contains(blocks[0].Message, c.want))) {
 			t.Errorf("%s: %+v", name, plan.Report)
 		}
 	}
@@ -40,14 +67,38 @@ func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 	for _, c := range []struct {
 		contained, joined bool
 		want              string
-	}{{contained: true, joined: false, want: "shop_master"}, {contained: true, joined: true, want: "app"}, {contained: false, joined: false, want: "app shop_master"}} {
-		secondary := ag.Replica{Name: "shop-1", Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "shop_master", Joined: c.joined}}}}
-		secondary.Local = ag.Local{Role: ag.RoleSecondary, UserDatabases: []ag.UserDatabase{
-			{Name: "app", State: ag.DatabaseRestoring}, {Name: "shop_master", State: ag.DatabaseRestoring, Grouped: c.joined},
-		}}
-		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: ag.Local{Databases: []ag.Database{{Name: "app"}, {Name: "shop_master"}}}}, secondary}}
+	}{
+		{contained: true, joined: false, want: "shop_master"},
+		{contained: true, joined: true, want: "app"},
+		{contained: false, joined: false, want: "app shop_master"},
+	} {
+		secondary := ag.Replica{
+			Name:   "shop-1",
+			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "shop_master", Joined: c.joined}}},
+		}
+		secondary.Local = ag.Local{
+			Role: ag.RoleSecondary,
+			UserDatabases: []ag.UserDatabase{
+				{Name: "app", State: ag.DatabaseRestoring},
+				{Name: "shop_master", State: ag.DatabaseRestoring, Grouped: c.joined},
+			},
+		}
+		snap := ag.Snapshot{
+			Replicas: []ag.Replica{
+				{Name: "shop-0", Local: ag.Local{Databases: []ag.Database{{Name: "app"}, {Name: "shop_master"}}}},
+				secondary,
+			},
+		}
 		d := &draftPlan{}
-		planDatabases(d, ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, &snap.Replicas[0], nil, time.Time{})
+		planDatabases(
+			d,
+			ag.Policy{Group: "shop", Contained: c.contained},
+			ag.Memory{},
+			snap,
+			&snap.Replicas[0],
+			nil,
+			time.Time{},
+		)
 		var got []string
 		for _, s := range d.steps {
 			got = append(got, s.database)

@@ -65,7 +65,11 @@ func (b *bench) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	for {
-		a, err := b.Task(ctx, key, replica, ag.Pod{}, ag.Task{ID: "by hand/" + t.Name, Kind: ag.TaskDatabase, Database: &t})
+		a, err := b.Task(ctx, key, replica, ag.Pod{}, ag.Task{
+			ID:       "by hand/" + t.Name,
+			Kind:     ag.TaskDatabase,
+			Database: &t,
+		})
 		if err != nil || a.State != ag.TaskRunning {
 			return a
 		}
@@ -111,8 +115,12 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, made)
 		b.asSA(0, "CREATE DATABASE [crm]", "CREATE DATABASE [tmp_1]")
-		r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool { return len(r.Snapshot.Find("ag1-0").Local.UserDatabases) == 2 })
-		for _, d := range objectsync.Undeclared(ag.Policy{IgnoredDatabases: []string{"tmp_*"}}, r.Snapshot.Find("ag1-0")) {
+		r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool {
+			return len(r.Snapshot.Find("ag1-0").Local.UserDatabases) == 2
+		})
+		for _, d := range objectsync.Undeclared(ag.Policy{
+			IgnoredDatabases: []string{"tmp_*"},
+		}, r.Snapshot.Find("ag1-0")) {
 			if d.Name != "crm" || !d.MultiUser || !d.Full || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
 				t.Errorf("got %+v", d)
 			}
@@ -132,7 +140,8 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, made)
 		b.raise(0, 1)
-		b.asSA(0, "CREATE DATABASE [live]", "USE [live]; CREATE TABLE t (v int)", "USE [live]; INSERT INTO t VALUES (1)")
+		b.asSA(0, "CREATE DATABASE [live]", "USE [live]; CREATE TABLE t (v int)",
+			"USE [live]; INSERT INTO t VALUES (1)")
 		k := func(n int32) {
 			b.asSA(0, tsql.SetCommitRule(tsql.Guard{Group: "ag1", Roles: []ag.Role{ag.RolePrimary}}, n))
 		}
@@ -187,7 +196,8 @@ func TestOnServersADeletedDatabaseIsDroppedOnceNobodyUsesIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		drop := ag.DatabaseTask{Group: "ag1", Name: "app", Delete: true}
-		if a := b.finish("ag1-0", drop); a.State != ag.TaskFailed || !strings.HasPrefix(a.Error.Message, ag.ReasonInUse) {
+		if a := b.finish("ag1-0", drop); a.State != ag.TaskFailed ||
+			!strings.HasPrefix(a.Error.Message, ag.ReasonInUse) {
 			t.Errorf("while it is used: %+v", a)
 		}
 		if err := user.Close(); err != nil {
@@ -234,7 +244,8 @@ func TestOnServersADatabaseMayHaveAnyName(t *testing.T) {
 	})
 }
 
-// The object of a database says that it stays outside. The same name in the spec, and undeclaredDatabases, change nothing.
+// The object of a database says that it stays outside. The same name in the spec, and
+// undeclaredDatabases, change nothing.
 func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -292,21 +303,28 @@ func TestOnServersACopyThatALogBackupHasOvertakenIsMadeAgain(t *testing.T) {
 				b.until("the group", e, 90*time.Second, made)
 				b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
 				b.policy.Databases = []string{"app"}
-				const seedings = "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding WHERE is_source = 0 AND performed_seeding = 1"
+				const seedings = "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding WHERE is_source = 0 AND " +
+					"performed_seeding = 1"
 				b.until("another copy", e, 90*time.Second, func(agops.Report) bool { return b.ask(1, seedings) >= "2" })
 				b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '0'")
 				b.until("the database on all", e, 120*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+					return inStep("ag1-0")(r) &&
+						b.ask(1,
+							"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 				})
 			})
 		})
 	}
 }
 
-// A person takes a copy that had joined out of the group, to read what is in it. Log that it would need to join again is gone.
+// A person takes a copy that had joined out of the group, to read what is in it. Log that it would need
+// to join again is gone.
 func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 	t.Parallel()
-	for name, notes := range map[string][]string{"log is missing": nil, "it may hold what a forced failover has lost": {"ag1-1"}} {
+	for name, notes := range map[string][]string{
+		"log is missing": nil,
+		"it may hold what a forced failover has lost": {"ag1-1"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
@@ -326,7 +344,8 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 				if now := b.created(1); now != id {
 					t.Errorf("the copy of %s was replaced: %s", id, now)
 				}
-				if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NULL"); n != "1" {
+				if n := b.ask(1,
+					"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NULL"); n != "1" {
 					t.Error("the copy is in the group again")
 				}
 				b.asSA(1, "RESTORE DATABASE [app] WITH RECOVERY", "USE [app]; SELECT COUNT(*) FROM sys.objects")
@@ -345,11 +364,14 @@ func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 		b.asSA(1, "CREATE DATABASE [b]") // in the way of the copy
 		b.asSA(2, "CREATE DATABASE [a]")
 		for _, name := range []string{"a", "b"} {
-			b.asSA(0, "CREATE DATABASE ["+name+"]", "BACKUP DATABASE ["+name+"] TO DISK = N'NUL'", "ALTER AVAILABILITY GROUP [ag1] ADD DATABASE ["+name+"]")
+			b.asSA(0, "CREATE DATABASE ["+name+"]", "BACKUP DATABASE ["+name+"] TO DISK = N'NUL'",
+				"ALTER AVAILABILITY GROUP [ag1] ADD DATABASE ["+name+"]")
 		}
 		copies := func(database string) string {
-			return b.ask(0, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states AS s JOIN sys.databases AS d ON d.group_database_id = s.group_database_id WHERE d.name = N'"+
-				database+"' AND s.is_local = 0 AND s.synchronization_state = 2")
+			return b.ask(0,
+				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states AS s JOIN sys.databases AS d ON "+
+					"d.group_database_id = s.group_database_id WHERE d.name = N'"+
+					database+"' AND s.is_local = 0 AND s.synchronization_state = 2")
 		}
 		counted := func() int64 {
 			c, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
@@ -390,7 +412,9 @@ func TestOnServersADatabaseSaysWhenThereIsNoRoomForItsBackup(t *testing.T) {
 		b.until("the group", b.engine(), 90*time.Second, made)
 		b.asSA(0, "CREATE DATABASE [crm]", "EXEC mssqlsim.fault @kind = 'diskfull', @on = '1'")
 		a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "crm"})
-		if a.State != ag.TaskFailed || !strings.HasPrefix(a.Error.Message, ag.ReasonNoSpace) || !strings.Contains(a.Error.Message, "resize") {
+		if a.State != ag.TaskFailed ||
+			!strings.HasPrefix(a.Error.Message, ag.ReasonNoSpace) ||
+			!strings.Contains(a.Error.Message, "resize") {
 			t.Errorf("%+v", a)
 		}
 	})

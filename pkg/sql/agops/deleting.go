@@ -20,7 +20,9 @@ func (j *Joining) remove(ctx context.Context) (backup string, err error) {
 		return "", err
 	}
 	if users != nil && users.Int(tsql.UsersColumn) > 0 {
-		return "", ag.NeedPerson(ag.ReasonInUse, "database %s is used by %d sessions, and is dropped once they have ended. To keep it, set deletionPolicy to Retain", d.name, users.Int(tsql.UsersColumn))
+		return "", ag.NeedPerson(ag.ReasonInUse,
+			"database %s is used by %d sessions, and is dropped once they have ended. "+
+				"To keep it, set deletionPolicy to Retain", d.name, users.Int(tsql.UsersColumn))
 	}
 	if err = j.refuseDuringScan(ctx, d.name); err != nil {
 		return "", err

@@ -79,9 +79,20 @@ func NewEngine(o Options) *Engine {
 	}
 	return &Engine{
 		failoverOnly: o.FailoverOnly,
-		observer:     o.Observer, store: o.Store, executor: o.Executor, setup: o.Setup, rotator: o.Rotator, nodes: o.Nodes, clock: o.Clock,
-		identity: o.Identity, progress: o.Progress, omit: o.Omit, started: o.Clock.Now(), watches: map[string]ag.Watch{}, trust: map[string]*trusted{},
-		relays: map[string]*relaying{},
+		observer:     o.Observer,
+		store:        o.Store,
+		executor:     o.Executor,
+		setup:        o.Setup,
+		rotator:      o.Rotator,
+		nodes:        o.Nodes,
+		clock:        o.Clock,
+		identity:     o.Identity,
+		progress:     o.Progress,
+		omit:         o.Omit,
+		started:      o.Clock.Now(),
+		watches:      map[string]ag.Watch{},
+		trust:        map[string]*trusted{},
+		relays:       map[string]*relaying{},
 	}
 }
 
@@ -147,7 +158,14 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		return Report{Key: key, Next: idleInterval}, err
 	}
 	loaded.Policy = e.setup.leaveToObjects(ctx, key, loaded.Policy)
-	r := Report{Key: key, Policy: loaded.Policy, Authority: loaded.Authority, NoProof: loaded.NoProof, Memory: loaded.Memory, Next: idleInterval}
+	r := Report{
+		Key:       key,
+		Policy:    loaded.Policy,
+		Authority: loaded.Authority,
+		NoProof:   loaded.NoProof,
+		Memory:    loaded.Memory,
+		Next:      idleInterval,
+	}
 	snapshot, outdated, err := e.observe(ctx, key, loaded, began)
 	if err != nil {
 		return r, err
@@ -181,9 +199,17 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	}
 	loaded.Memory.Certificates = e.trackCertificates(&r)
 	in := decide.Input{
-		Now: r.Now, Clock: ag.Clock{Began: began, Ended: ended}, Observer: e.identity,
-		Authority: loaded.Authority, Snapshot: snapshot, Policy: loaded.Policy, Memory: loaded.Memory,
-		Watch: e.watch(loaded.Policy.UID), Request: loaded.Request, Omit: e.omit, FailoverOnly: e.failoverOnly(ctx),
+		Now:          r.Now,
+		Clock:        ag.Clock{Began: began, Ended: ended},
+		Observer:     e.identity,
+		Authority:    loaded.Authority,
+		Snapshot:     snapshot,
+		Policy:       loaded.Policy,
+		Memory:       loaded.Memory,
+		Watch:        e.watch(loaded.Policy.UID),
+		Request:      loaded.Request,
+		Omit:         e.omit,
+		FailoverOnly: e.failoverOnly(ctx),
 	}
 	r.Decision = decide.Decide(in)
 	e.keepWatch(loaded.Policy.UID, in.Watch, loaded.Authority, r.Decision.Watch)
@@ -297,7 +323,8 @@ func (e *Engine) stepSetup(ctx context.Context, r *Report, order *ag.Request) er
 			r.Authority = *result.Authority
 		}
 	}
-	return conflict(r, e.saveLast(ctx, r, withReplicas(e.setup.Record(r.Memory, *plan.Step, result, err, r.Now), r.Policy)))
+	return conflict(r,
+		e.saveLast(ctx, r, withReplicas(e.setup.Record(r.Memory, *plan.Step, result, err, r.Now), r.Policy)))
 }
 
 // run carries out the actions in order and stops at the first error; promises that were
@@ -428,7 +455,9 @@ func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	uid := loaded.Policy.UID
-	e.watches[uid] = decide.Look(e.watches[uid], loaded.Authority, ag.Clock{Began: began, Ended: ended}, loaded.Policy.Timing.Renew)
+	e.watches[uid] = decide.Look(
+		e.watches[uid], loaded.Authority, ag.Clock{Began: began, Ended: ended}, loaded.Policy.Timing.Renew,
+	)
 	return nil
 }
 
@@ -461,7 +490,10 @@ func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.watches[uid]
-	if event := now.Renewals != before.Renewals; event && now.Epoch == read.Epoch && now.Renewals != read.Renewals && now.Renewals != "" {
+	if event := now.Renewals != before.Renewals; event &&
+		now.Epoch == read.Epoch &&
+		now.Renewals != read.Renewals &&
+		now.Renewals != "" {
 		w.Renewals = now.Renewals
 		w.Seen = now.Seen
 		w.Reads = now.Reads
@@ -501,8 +533,13 @@ func rearmed(l *Loaded, now time.Time) bool {
 	}
 	l.Memory.Setup = nil
 	l.Memory.HandledRequest = request.ID
-	l.Memory.LastResult = &ag.Result{ID: request.ID, Kind: request.Kind, Result: decide.ResultDone,
-		Message: "attempts are counted from zero again", CompletedAt: now}
+	l.Memory.LastResult = &ag.Result{
+		ID:          request.ID,
+		Kind:        request.Kind,
+		Result:      decide.ResultDone,
+		Message:     "attempts are counted from zero again",
+		CompletedAt: now,
+	}
 	return true
 }
 

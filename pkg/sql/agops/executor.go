@@ -54,10 +54,14 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 	case ag.Promote:
 		return x.promote(ctx, pass, a)
 	case ag.TakeOffline:
-		return x.guarded(ctx, pass, a.Replica, a.Guard, statementTimeout, anyRole(), func(g tsql.Guard) string { return tsql.Offline(g) })
+		return x.guarded(ctx, pass, a.Replica, a.Guard, statementTimeout, anyRole(), func(g tsql.Guard) string {
+			return tsql.Offline(g)
+		})
 	case ag.Promise:
 		return x.each(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
-			return x.guarded(ctx, pass, replica, ag.Guard{}, promiseTimeout, notPrimary(), func(g tsql.Guard) string { return tsql.Offline(g) })
+			return x.guarded(ctx, pass, replica, ag.Guard{}, promiseTimeout, notPrimary(), func(g tsql.Guard) string {
+				return tsql.Offline(g)
+			})
 		})
 	case ag.Reseat:
 		return x.guarded(ctx, pass, a.Replica, a.Guard, statementTimeout, notPrimary(), tsql.SetRoleSecondary)
@@ -101,7 +105,11 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 	switch {
 	case pass.Swapped.IsZero() || op == nil || op.Phase != ag.PhasePromoting || op.Target != a.Replica,
 		pass.Authority.Holder.Replica != a.Replica, pass.Authority.Epoch != a.Epoch:
-		return &ag.Error{Kind: ag.ErrGuard, Message: fmt.Sprintf("promote %s: no swap to phase promoting for it in this pass: nothing was sent", a.Replica)}
+		return &ag.Error{
+			Kind: ag.ErrGuard,
+			Message: fmt.Sprintf("promote %s: no swap to phase promoting for it in this pass: nothing was sent",
+				a.Replica),
+		}
 	}
 	roles := notPrimary()
 	if a.Guard.Role != ag.RoleUnknown {
@@ -120,7 +128,11 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 		}
 		left := q - x.Clock.Since(pass.Swapped)
 		if left <= 0 {
-			return &ag.Error{Kind: ag.ErrExpired, Message: fmt.Sprintf("promote %s: more than %s since the swap: nothing was sent", a.Replica, humanize.Duration(q))}
+			return &ag.Error{
+				Kind: ag.ErrExpired,
+				Message: fmt.Sprintf("promote %s: more than %s since the swap: nothing was sent",
+					a.Replica, humanize.Duration(q)),
+			}
 		}
 		until, late := expiry(pass, a.Replica, server, left)
 		if late != nil {
@@ -156,7 +168,15 @@ func renewed(err error) error {
 }
 
 // guarded sends one batch with the action's guard and an expiry of q in the server's own time.
-func (x SQLExecutor) guarded(ctx context.Context, pass Pass, replica string, g ag.Guard, timeout time.Duration, roles []ag.Role, batch func(tsql.Guard) string) *ag.Error {
+func (x SQLExecutor) guarded(
+	ctx context.Context,
+	pass Pass,
+	replica string,
+	g ag.Guard,
+	timeout time.Duration,
+	roles []ag.Role,
+	batch func(tsql.Guard) string,
+) *ag.Error {
 	if g.Role != ag.RoleUnknown {
 		roles = []ag.Role{g.Role}
 	}
@@ -165,7 +185,15 @@ func (x SQLExecutor) guarded(ctx context.Context, pass Pass, replica string, g a
 	})
 }
 
-func (x SQLExecutor) send(ctx context.Context, c mssql.Conn, pass Pass, replica string, g ag.Guard, roles []ag.Role, batch func(tsql.Guard) string) error {
+func (x SQLExecutor) send(
+	ctx context.Context,
+	c mssql.Conn,
+	pass Pass,
+	replica string,
+	g ag.Guard,
+	roles []ag.Role,
+	batch func(tsql.Guard) string,
+) error {
 	server, err := serverTime(ctx, c)
 	if err != nil {
 		return err
@@ -175,7 +203,10 @@ func (x SQLExecutor) send(ctx context.Context, c mssql.Conn, pass Pass, replica 
 		return late
 	}
 	return mssql.ExecGuarded(ctx, c, batch(tsql.Guard{
-		Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: g.Sequence,
+		Group:    pass.Policy.Group,
+		Until:    until,
+		Roles:    roles,
+		Sequence: g.Sequence,
 	}))
 }
 
@@ -221,11 +252,20 @@ func neverSent(err error) error {
 }
 
 func expired(replica string) *ag.Error {
-	return &ag.Error{Kind: ag.ErrExpired, Message: fmt.Sprintf("%s: the decision is too old: nothing was sent", replica)}
+	return &ag.Error{
+		Kind:    ag.ErrExpired,
+		Message: fmt.Sprintf("%s: the decision is too old: nothing was sent", replica),
+	}
 }
 
 // with opens a session with the very pod that was observed.
-func (x SQLExecutor) with(ctx context.Context, pass Pass, replica string, timeout time.Duration, do func(context.Context, mssql.Conn) error) *ag.Error {
+func (x SQLExecutor) with(
+	ctx context.Context,
+	pass Pass,
+	replica string,
+	timeout time.Duration,
+	do func(context.Context, mssql.Conn) error,
+) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	c, err := x.connect(ctx, pass, replica)
@@ -239,7 +279,10 @@ func (x SQLExecutor) with(ctx context.Context, pass Pass, replica string, timeou
 func (x SQLExecutor) connect(ctx context.Context, pass Pass, replica string) (mssql.Conn, *ag.Error) {
 	r := pass.Snapshot.Find(replica)
 	if r == nil || r.Pod.IP == "" {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
+		return nil, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: replica + " has no pod with an address: nothing was sent",
+		}
 	}
 	c, err := x.Servers.Connect(ctx, pass.Key, replica, r.Pod)
 	return c, mssql.AsError(neverSent(err))
@@ -247,7 +290,11 @@ func (x SQLExecutor) connect(ctx context.Context, pass Pass, replica string) (ms
 
 // each runs do for all replicas at once and returns the first error in their order, with
 // the names of all that failed.
-func (x SQLExecutor) each(ctx context.Context, replicas []string, do func(context.Context, string) *ag.Error) *ag.Error {
+func (x SQLExecutor) each(
+	ctx context.Context,
+	replicas []string,
+	do func(context.Context, string) *ag.Error,
+) *ag.Error {
 	failed := make([]*ag.Error, len(replicas))
 	var wait sync.WaitGroup
 	for i, replica := range replicas {
@@ -310,7 +357,9 @@ func (x SQLExecutor) label(ctx context.Context, pass Pass, a ag.SetRoleLabel) *a
 	}
 	for i := range pass.Snapshot.Replicas {
 		// The snapshot may know pods from a cache, which does not show yet who was published before.
-		if other := &pass.Snapshot.Replicas[i]; a.Role == ag.RolePrimary && other.Name != a.Replica && other.Pod.Exists {
+		if other := &pass.Snapshot.Replicas[i]; a.Role == ag.RolePrimary &&
+			other.Name != a.Replica &&
+			other.Pod.Exists {
 			if err := x.Kube.Unpublish(ctx, pass.Key, other.Name); err != nil {
 				return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 			}
@@ -348,7 +397,10 @@ func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 		why += fmt.Sprintf("; %s: %v", a.Replicas[i], err)
 	}
 	if sealed < a.Need {
-		return &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%d of %d needed managers persisted the seal%s", sealed, a.Need, why)}
+		return &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: fmt.Sprintf("%d of %d needed managers persisted the seal%s", sealed, a.Need, why),
+		}
 	}
 	return nil
 }

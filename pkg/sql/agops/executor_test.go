@@ -69,14 +69,29 @@ var (
 func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *clocktesting.FakeClock) {
 	clk := clocktesting.NewFakeClock(hereNow)
 	s := &scripted{conns: map[string]*mssqltest.Conn{}, sealed: map[string]error{}}
-	pass := agops.Pass{Key: key, Policy: ag.Policy{Group: "ag1", UID: "uid-1", External: true, Timing: ag.Timing{Q: 2 * time.Second, L: 15 * time.Second}}}
+	pass := agops.Pass{
+		Key: key,
+		Policy: ag.Policy{
+			Group:    "ag1",
+			UID:      "uid-1",
+			External: true,
+			Timing:   ag.Timing{Q: 2 * time.Second, L: 15 * time.Second},
+		},
+	}
 	for i, name := range []string{"ag1-0", "ag1-1"} {
-		all := append([]mssqltest.Rule{{Contains: tsql.ServerTime(), Answer: mssqltest.Answer{
-			Results: []mssql.Result{mssqltest.Table([]string{tsql.ServerTimeColumn}, []any{serverNow})}}}}, rules...)
+		all := append([]mssqltest.Rule{{
+			Contains: tsql.ServerTime(),
+			Answer: mssqltest.Answer{
+				Results: []mssql.Result{mssqltest.Table([]string{tsql.ServerTimeColumn}, []any{serverNow})},
+			},
+		}}, rules...)
 		s.conns[name] = mssqltest.New(all...)
 		pass.Snapshot.Replicas = append(pass.Snapshot.Replicas, ag.Replica{
-			Name: name, Ordinal: i, Readable: true, Pod: ag.Pod{Exists: true, UID: "pod-" + name, IP: "10.0.0.1"},
-			Local: ag.Local{Reach: ag.ReachOK, EndpointName: "mirroring", Endpoint: ag.EndpointStarted},
+			Name:     name,
+			Ordinal:  i,
+			Readable: true,
+			Pod:      ag.Pod{Exists: true, UID: "pod-" + name, IP: "10.0.0.1"},
+			Local:    ag.Local{Reach: ag.ReachOK, EndpointName: "mirroring", Endpoint: ag.EndpointStarted},
 		})
 	}
 	return s, agops.SQLExecutor{Servers: s, Managers: s, Kube: s, Clock: clk}, pass, clk
@@ -84,8 +99,12 @@ func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *cl
 
 // promoting is the record after the swap that allows a FAILOVER on ag1-1.
 func promoting() ag.Authority {
-	return ag.Authority{Exists: true, Epoch: 7, Holder: ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: "n"},
-		Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-1"}}
+	return ag.Authority{
+		Exists:    true,
+		Epoch:     7,
+		Holder:    ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: "n"},
+		Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-1"},
+	}
 }
 
 func kindOf(e *ag.Error) ag.ErrorKind {
@@ -97,7 +116,12 @@ func kindOf(e *ag.Error) ag.ErrorKind {
 
 func TestPromotionIsGuarded(t *testing.T) {
 	t.Parallel()
-	promote := ag.Promote{Replica: "ag1-1", Epoch: 7, Lease: 15 * time.Second, Guard: ag.Guard{Role: ag.RoleSecondary, Sequence: 42}}
+	promote := ag.Promote{
+		Replica: "ag1-1",
+		Epoch:   7,
+		Lease:   15 * time.Second,
+		Guard:   ag.Guard{Role: ag.RoleSecondary, Sequence: 42},
+	}
 	for _, tt := range []struct {
 		name   string
 		change func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock)
@@ -105,29 +129,126 @@ func TestPromotionIsGuarded(t *testing.T) {
 		kind   ag.ErrorKind
 		sent   int
 	}{
-		{name: "sent within q after its swap", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {}, rules: nil, kind: "none", sent: 2},
-		{name: "no swap in this pass", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Swapped = time.Time{} }, rules: nil, kind: ag.ErrGuard, sent: 0},
-		{name: "the swap is older than q", change: func(_ *agops.Pass, _ *ag.Promote, c *clocktesting.FakeClock) { c.Step(2 * time.Second) }, rules: nil, kind: ag.ErrExpired, sent: 0},
-		{name: "the record is in another phase", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
-			p.Authority.Operation.Phase = ag.PhaseFencing
-		}, rules: nil, kind: ag.ErrGuard, sent: 0},
-		{name: "the record names another target", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Operation.Target = "ag1-0" }, rules: nil, kind: ag.ErrGuard, sent: 0},
-		{name: "the record has another holder", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Holder.Replica = "ag1-0" }, rules: nil, kind: ag.ErrGuard, sent: 0},
-		{name: "the record has another epoch", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Epoch = 8 }, rules: nil, kind: ag.ErrGuard, sent: 0},
-		{name: "the group has no lease", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47116, "no lease")}}}, kind: "none", sent: 2},
+		{
+			name:   "sent within q after its swap",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules:  nil,
+			kind:   "none",
+			sent:   2,
+		},
+		{
+			name:   "no swap in this pass",
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Swapped = time.Time{} },
+			rules:  nil,
+			kind:   ag.ErrGuard,
+			sent:   0,
+		},
+		{
+			name:   "the swap is older than q",
+			change: func(_ *agops.Pass, _ *ag.Promote, c *clocktesting.FakeClock) { c.Step(2 * time.Second) },
+			rules:  nil,
+			kind:   ag.ErrExpired,
+			sent:   0,
+		},
+		{
+			name: "the record is in another phase",
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
+				p.Authority.Operation.Phase = ag.PhaseFencing
+			},
+			rules: nil,
+			kind:  ag.ErrGuard,
+			sent:  0,
+		},
+		{
+			name: "the record names another target",
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
+				p.Authority.Operation.Target = "ag1-0"
+			},
+			rules: nil,
+			kind:  ag.ErrGuard,
+			sent:  0,
+		},
+		{
+			name: "the record has another holder",
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
+				p.Authority.Holder.Replica = "ag1-0"
+			},
+			rules: nil,
+			kind:  ag.ErrGuard,
+			sent:  0,
+		},
+		{
+			name:   "the record has another epoch",
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Epoch = 8 },
+			rules:  nil,
+			kind:   ag.ErrGuard,
+			sent:   0,
+		},
+		{
+			name:   "the group has no lease",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{
+				Contains: "WRITE_LEASE",
+				Answer:   mssqltest.Answer{Err: mssqltest.Msg(47116, "no lease")},
+			}},
+			kind: "none",
+			sent: 2,
+		},
 		// The driver returns at the first statement that failed: what follows in the same batch is never seen.
-		{name: "not synchronized behind a longer lease", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47119, "longer")}},
-				{Contains: "FAILOVER", Answer: mssqltest.Answer{Err: mssqltest.Msg(41142, "not synchronized")}}}, kind: ag.ErrMsg, sent: 2},
-		{name: "no lease can be had", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(41138, "busy")}}}, kind: ag.ErrMsg, sent: 1},
-		{name: "no answer to the lease: FAILOVER was never sent", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: &ag.Error{Kind: ag.ErrTimeout}}}}, kind: ag.ErrUnreachable, sent: 1},
-		{name: "it reached the server too late", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedExpired})}}}}, kind: ag.ErrExpired, sent: 2},
-		{name: "the role has changed", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			rules: []mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedGuard})}}}}, kind: ag.ErrGuard, sent: 2},
+		{
+			name:   "not synchronized behind a longer lease",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{
+				{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47119, "longer")}},
+				{Contains: "FAILOVER", Answer: mssqltest.Answer{Err: mssqltest.Msg(41142, "not synchronized")}},
+			},
+			kind: ag.ErrMsg,
+			sent: 2,
+		},
+		{
+			name:   "no lease can be had",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{
+				Contains: "WRITE_LEASE",
+				Answer:   mssqltest.Answer{Err: mssqltest.Msg(41138, "busy")},
+			}},
+			kind: ag.ErrMsg,
+			sent: 1,
+		},
+		{
+			name:   "no answer to the lease: FAILOVER was never sent",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{
+				Contains: "WRITE_LEASE",
+				Answer:   mssqltest.Answer{Err: &ag.Error{Kind: ag.ErrTimeout}},
+			}},
+			kind: ag.ErrUnreachable,
+			sent: 1,
+		},
+		{
+			name:   "it reached the server too late",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{
+				Contains: "FAILOVER",
+				Answer: mssqltest.Answer{
+					Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedExpired})},
+				},
+			}},
+			kind: ag.ErrExpired,
+			sent: 2,
+		},
+		{
+			name:   "the role has changed",
+			change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{
+				Contains: "FAILOVER",
+				Answer: mssqltest.Answer{
+					Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedGuard})},
+				},
+			}},
+			kind: ag.ErrGuard,
+			sent: 2,
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -149,7 +270,12 @@ func TestPromotionIsGuarded(t *testing.T) {
 			}
 			// 0.5 s of q are gone: the server may execute it for another 1.5 s of its own time.
 			for i, special := range []string{"WRITE_LEASE_VALIDITY = 15", "external_cluster"}[:tt.sent] {
-				for _, want := range []string{tsql.Time(serverNow.Add(1500 * time.Millisecond)), "N'SECONDARY')", "sequence_number = 42", special} {
+				for _, want := range []string{
+					tsql.Time(serverNow.Add(1500 * time.Millisecond)),
+					"N'SECONDARY')",
+					"sequence_number = 42",
+					special,
+				} {
 					if !strings.Contains(sent[i], want) {
 						t.Errorf("%q is not in\n%s", want, sent[i])
 					}
@@ -167,11 +293,36 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 		want   []string
 		not    []string
 	}{
-		{name: "OFFLINE of a primary", action: ag.TakeOffline{Replica: "ag1-1", Guard: ag.Guard{Role: ag.RolePrimary}}, want: []string{"OFFLINE", "(N'PRIMARY')"}, not: nil},
-		{name: "re-seat", action: ag.Reseat{Replica: "ag1-1"}, want: []string{"ROLE = SECONDARY"}, not: []string{"N'PRIMARY'"}},
-		{name: "rejoin", action: ag.Rejoin{Replica: "ag1-1"}, want: []string{"OFFLINE", "DROP"}, not: []string{"N'PRIMARY'"}},
-		{name: "re-seed", action: ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}}, want: []string{"OFFLINE", "DROP AVAILABILITY GROUP"}, not: []string{"N'PRIMARY'", "DROP DATABASE"}},
-		{name: "promise", action: ag.Promise{Replicas: []string{"ag1-1"}}, want: []string{"OFFLINE"}, not: []string{"N'PRIMARY'"}},
+		{
+			name:   "OFFLINE of a primary",
+			action: ag.TakeOffline{Replica: "ag1-1", Guard: ag.Guard{Role: ag.RolePrimary}},
+			want:   []string{"OFFLINE", "(N'PRIMARY')"},
+			not:    nil,
+		},
+		{
+			name:   "re-seat",
+			action: ag.Reseat{Replica: "ag1-1"},
+			want:   []string{"ROLE = SECONDARY"},
+			not:    []string{"N'PRIMARY'"},
+		},
+		{
+			name:   "rejoin",
+			action: ag.Rejoin{Replica: "ag1-1"},
+			want:   []string{"OFFLINE", "DROP"},
+			not:    []string{"N'PRIMARY'"},
+		},
+		{
+			name:   "re-seed",
+			action: ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}},
+			want:   []string{"OFFLINE", "DROP AVAILABILITY GROUP"},
+			not:    []string{"N'PRIMARY'", "DROP DATABASE"},
+		},
+		{
+			name:   "promise",
+			action: ag.Promise{Replicas: []string{"ag1-1"}},
+			want:   []string{"OFFLINE"},
+			not:    []string{"N'PRIMARY'"},
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -199,7 +350,10 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 
 // left is the answer to how much still ties the server to a group that it has left.
 func left(n int64) mssqltest.Rule {
-	return mssqltest.Rule{Contains: tsql.Left("ag1"), Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.LeftColumn}, []any{n})}}}
+	return mssqltest.Rule{
+		Contains: tsql.Left("ag1"),
+		Answer:   mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.LeftColumn}, []any{n})}},
+	}
 }
 
 // DROP takes effect after its answer. A JOIN that comes too early is refused, and may be
@@ -208,8 +362,15 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 	t.Parallel()
 	first := left(2)
 	first.Once = true
-	refused := mssqltest.Rule{Contains: "JOIN WITH", Once: true, Answer: mssqltest.Answer{Err: mssqltest.Msg(ag.MsgGroupUninitialized, "being dropped")}}
-	exists := mssqltest.Rule{Contains: "JOIN WITH", Answer: mssqltest.Answer{Err: mssqltest.Msg(ag.MsgReplicaExists, "exists")}}
+	refused := mssqltest.Rule{
+		Contains: "JOIN WITH",
+		Once:     true,
+		Answer:   mssqltest.Answer{Err: mssqltest.Msg(ag.MsgGroupUninitialized, "being dropped")},
+	}
+	exists := mssqltest.Rule{
+		Contains: "JOIN WITH",
+		Answer:   mssqltest.Answer{Err: mssqltest.Msg(ag.MsgReplicaExists, "exists")},
+	}
 	s, x, pass, clk := rig(first, left(0), refused, exists)
 	done := make(chan *ag.Error)
 	go func() {
@@ -229,7 +390,15 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 		}
 	}
 	sent := s.sent("ag1-1")
-	want := []string{"DROP AVAILABILITY GROUP", tsql.LeftColumn, tsql.LeftColumn, "DROP DATABASE [app]", "JOIN WITH", "JOIN WITH", "GRANT CREATE ANY DATABASE"}
+	want := []string{
+		"DROP AVAILABILITY GROUP",
+		tsql.LeftColumn,
+		tsql.LeftColumn,
+		"DROP DATABASE [app]",
+		"JOIN WITH",
+		"JOIN WITH",
+		"GRANT CREATE ANY DATABASE",
+	}
 	if len(sent) != len(want) {
 		t.Fatalf("sent %q", sent)
 	}
@@ -258,7 +427,11 @@ func TestSealNeedsItsMinimum(t *testing.T) {
 	t.Parallel()
 	s, x, pass, _ := rig()
 	s.sealed["ag1-0"] = errors.New("refused: another group")
-	if e := x.Execute(context.Background(), pass, ag.Seal{Replicas: []string{"ag1-0", "ag1-1"}, Need: 1, Epoch: 8}); e != nil {
+	if e := x.Execute(context.Background(), pass, ag.Seal{
+		Replicas: []string{"ag1-0", "ag1-1"},
+		Need:     1,
+		Epoch:    8,
+	}); e != nil {
 		t.Errorf("one of one needed: %v", e)
 	}
 	e := x.Execute(context.Background(), pass, ag.Seal{Replicas: []string{"ag1-0", "ag1-1"}, Need: 2, Epoch: 8})
@@ -302,13 +475,14 @@ func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 			t.Fatal(e)
 		}
 	}
-	if got := strings.Join(s.labels, ", "); got != "ag1-0/pod-ag1-0=, ag1-0 unpublished, ag1-1/pod-ag1-1=PRIMARY, ag1-0/pod-ag1-0=SECONDARY readable" {
+	if got := strings.Join(s.labels, ", "); got != "ag1-0/pod-ag1-0=, ag1-0 unpublished, ag1-1/pod-ag1-1=PRIMARY, "+
+		"ag1-0/pod-ag1-0=SECONDARY readable" {
 		t.Error(got)
 	}
 }
 
-// The copies are seeded again after a rejoin that has not helped, which has left them outside the group. What keeps them from
-// joining is then most often that the primary no longer has the log that they need.
+// The copies are seeded again after a rejoin that has not helped, which has left them outside the group. What keeps
+// them from joining is then most often that the primary no longer has the log that they need.
 func TestAReseedDropsTheCopiesThatARejoinHasLeft(t *testing.T) {
 	t.Parallel()
 	s, x, pass, _ := rig(left(0))

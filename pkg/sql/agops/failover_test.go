@@ -54,7 +54,8 @@ func move(t *testing.T, w *world, limit int) {
 		}
 		w.clock.Step(max(r.Next, time.Second))
 	}
-	t.Fatalf("not settled after %d steps: %+v, %+v\n%s", limit, w.auth.Operation, w.memory.Blocks, strings.Join(w.log, "\n"))
+	t.Fatalf("not settled after %d steps: %+v, %+v\n%s",
+		limit, w.auth.Operation, w.memory.Blocks, strings.Join(w.log, "\n"))
 }
 
 func oneHolder(t *testing.T, w *world) {
@@ -92,7 +93,8 @@ func TestPlannedFailoverMovesThePrimary(t *testing.T) {
 	if offline < 0 || failover < offline {
 		t.Errorf("OFFLINE at %d, FAILOVER at %d", offline, failover)
 	}
-	if before := w.log[failover-2 : failover]; !strings.HasPrefix(before[0], "swap: ") || before[1] != "ag1-1: WRITE_LEASE" {
+	if before := w.log[failover-2 : failover]; !strings.HasPrefix(before[0], "swap: ") ||
+		before[1] != "ag1-1: WRITE_LEASE" {
 		t.Errorf("FAILOVER came after %q, not after a swap and its write lease", before)
 	}
 }

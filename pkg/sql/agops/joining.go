@@ -58,7 +58,8 @@ type Joining struct {
 	Sysadmin bool
 	// Restorable: the operator takes the backups, so it can restore a database that is missing.
 	Restorable bool
-	// LogBackups: the operator takes the log backups of this database, so a new one needs FULL recovery also outside a group.
+	// LogBackups: the operator takes the log backups of this database, so a new one needs FULL recovery
+	// also outside a group.
 	LogBackups bool
 	// Recovered: the database came back with the whole server. If it still exists, it joins as if a person had asked.
 	Recovered bool
@@ -77,12 +78,13 @@ type Joining struct {
 	Free func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
-	// Owner, if set, limits Run to creating the database, as the login that Owner returns. The database is prepared and does not join.
+	// Owner, if set, limits Run to creating the database, as the login that Owner returns. The database
+	// is prepared and does not join.
 	Owner func(context.Context) (login string, err error)
 	// Copies is nil if a large database can only be seeded.
 	Copies StoreCopies
-	// Contained is empty unless the group is contained. Admit then copies the logins of a database's users into the group, and says which
-	// it could not copy. DialInside opens a session inside the group.
+	// Contained is empty unless the group is contained. Admit then copies the logins of a database's users into the
+	// group, and says which it could not copy. DialInside opens a session inside the group.
 	Contained  ag.Contained
 	Admit      func(ctx context.Context, database string) (refused []string, err error)
 	DialInside func(context.Context) (mssql.Conn, error)
@@ -98,8 +100,8 @@ type Joining struct {
 type DatabaseRecord interface {
 	// Lookup says what is known of a name, or of the database that the server has under it.
 	Lookup(name, family string) objectsync.Found
-	// The others return only when that is on the disk. Leave: the operator takes a database out of the group, and adds it
-	// again later.
+	// The others return only when that is on the disk. Leave: the operator takes a database out of the
+	// group, and adds it again later.
 	Enter(ag.RecordedDatabase) error
 	Leave(name, family string) error
 	Delete(name, family string) error
@@ -170,20 +172,28 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	case objectsync.StepRemoved:
 		return "", j.removed(d.name)
 	case objectsync.StepSettle:
-		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent, "database %s was restored or created in the place of one that was in the group: it joins when it is ten minutes old, "+
-			"and cannot be restored over after that. To add it now: %s", d.name, j.command())
+		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+			"database %s was restored or created in the place of one that was in the group: "+
+				"it joins when it is ten minutes old, "+
+				"and cannot be restored over after that. To add it now: %s", d.name, j.command())
 	case objectsync.StepLost:
 		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
 		j.Missing = ag.ReasonHistoryUnknown
-		return "", ag.NeedPerson(j.Missing, "database %s existed before, but this server has neither the database nor a record of it: the server is probably new, "+
-			"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s", j.Task.Name, j.command())
+		return "", ag.NeedPerson(j.Missing,
+			"database %s existed before, but this server has neither the database nor a record of it: "+
+				"the server is probably new, "+
+				"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s",
+			j.Task.Name, j.command())
 	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
-		return "", ag.NeedPerson(ag.ReasonDropped, "database %s existed and is not on this server: it was dropped, or was outside the group when the primary moved. "+
-			"%sNo empty one takes its place until a person asks for it: %s", j.Task.Name, j.wayBack(), j.command())
+		return "", ag.NeedPerson(ag.ReasonDropped,
+			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
+				"primary moved. "+
+				"%sNo empty one takes its place until a person asks for it: %s", j.Task.Name, j.wayBack(), j.command())
 	case objectsync.StepWait:
-		return "", ag.NeedPerson(ag.ReasonHistoryUnknown, "whether a person has dropped database %s is not known until every replica has answered. "+
-			"To create it now: %s", j.Task.Name, j.command())
+		return "", ag.NeedPerson(ag.ReasonHistoryUnknown,
+			"whether a person has dropped database %s is not known until every replica has answered. "+
+				"To create it now: %s", j.Task.Name, j.command())
 	case objectsync.StepCreate:
 		if err = j.elsewhere(ctx); err != nil {
 			return "", err
@@ -248,19 +258,26 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 	if j.Others != nil {
 		for _, x := range j.Others(ctx, name) {
 			if x.Opens {
-				return ag.NeedPerson(ag.ReasonCopyInTheWay, "database %s on the primary cannot be opened: it is being restored, or was left when it was taken out of a group. "+
-					"%s has a database %s that opens, and may have newer data. To use that one, make its replica the primary: %s && %s",
+				return ag.NeedPerson(ag.ReasonCopyInTheWay,
+					"database %s on the primary cannot be opened: it is being restored, "+
+						"or was left when it was taken out of a group. "+
+						"%s has a database %s that opens, and may have newer data. "+
+						"To use that one, make its replica the primary: %s && %s",
 					name, x.Replica, x.Name, j.commands().FailoverTo(x.Replica), j.command())
 			}
 		}
 	}
-	return ag.NeedPerson(ag.ReasonCopyInTheWay, "database %s on the primary cannot be opened: it is being restored, or was left when it was taken out of a group. "+
-		"When no restore is running, either use what it has: RESTORE DATABASE %s WITH RECOVERY; or remove it: DROP DATABASE %s",
+	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+		"database %s on the primary cannot be opened: it is being restored, or was left when it was taken "+
+			"out of a group. "+
+			"When no restore is running, either use what it has: RESTORE DATABASE %s WITH RECOVERY; or remove it: "+
+			"DROP DATABASE %s",
 		name, tsql.Ident(name), tsql.Ident(name))
 }
 
 func (j *Joining) removed(name string) error {
-	return ag.NeedPerson(ag.ReasonRemoved, "a person took database %s out of the group, and it stays out until it is added: %s", name, j.command())
+	return ag.NeedPerson(ag.ReasonRemoved,
+		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.command())
 }
 
 // found is what the server and the record say of the database.
@@ -373,8 +390,8 @@ func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
 	return d, err
 }
 
-// settings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and Express creates
-// each with neither (FG 8).
+// settings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and Express
+// creates each with neither (FG 8).
 func (j *Joining) settings(ctx context.Context, d *database, full bool) error {
 	if full && !d.full {
 		if err := j.exec(ctx, statementTimeout, tsql.SetRecoveryFull(d.name)); err != nil {

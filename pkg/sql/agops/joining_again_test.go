@@ -19,9 +19,15 @@ import (
 func refused(statement string, number int32, logChain bool) (*agops.Joining, *clocktesting.FakeClock, func() int) {
 	clk := clocktesting.NewFakeClock(hereNow)
 	c := mssqltest.New(
-		mssqltest.Rule{Contains: "AS log_chain", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table(
-			[]string{tsql.DatabaseName, tsql.DatabaseState, tsql.DatabaseModel, tsql.DatabaseLogChain, tsql.DatabasePages},
-			[]any{"app", int64(0), int64(1), logChain, int64(1 << 10)})}}},
+		mssqltest.Rule{
+			Contains: "AS log_chain",
+			Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table(
+				[]string{
+					tsql.DatabaseName, tsql.DatabaseState, tsql.DatabaseModel, tsql.DatabaseLogChain,
+					tsql.DatabasePages,
+				},
+				[]any{"app", int64(0), int64(1), logChain, int64(1 << 10)})}},
+		},
 		mssqltest.Rule{Contains: statement, Answer: mssqltest.Answer{Err: mssqltest.Msg(number, "refused")}})
 	sent := func() (n int) {
 		for _, b := range c.Sent() {
@@ -32,13 +38,16 @@ func refused(statement string, number int32, logChain bool) (*agops.Joining, *cl
 		return n
 	}
 	return &agops.Joining{
-		Dial:  func(context.Context) (mssql.Conn, error) { return c, nil },
-		Clock: clk, Task: ag.DatabaseTask{Group: "ag1", Name: "app"}, Say: func(string, int) {}, Window: &agops.Window{},
+		Dial:   func(context.Context) (mssql.Conn, error) { return c, nil },
+		Clock:  clk,
+		Task:   ag.DatabaseTask{Group: "ag1", Name: "app"},
+		Say:    func(string, int) {},
+		Window: &agops.Window{},
 	}, clk, sent
 }
 
-// Whoever declares the database asks for it every 15 seconds. Each try takes failover away from the whole group, and each
-// one to delete it leaves a log backup.
+// Whoever declares the database asks for it every 15 seconds. Each try takes failover away from the whole group, and
+// each one to delete it leaves a log backup.
 func TestJoining_ADatabaseThatIsRefusedIsTriedWithPauses(t *testing.T) {
 	t.Parallel()
 	for statement, number := range map[string]int32{"ADD DATABASE": 1466, "DROP DATABASE": 3702} {

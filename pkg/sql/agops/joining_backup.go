@@ -42,8 +42,9 @@ func (j *Joining) noSpace(d *database, err error) error {
 	if freeErr != nil || free >= d.bytes {
 		return err
 	}
-	return ag.NeedPerson(ag.ReasonNoSpace, "database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
-		"Grow the volumes: %s; or take a full backup of your own to another place",
+	return ag.NeedPerson(ag.ReasonNoSpace,
+		"database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
+			"Grow the volumes: %s; or take a full backup of your own to another place",
 		d.name, humanize.Size(d.bytes), humanize.Size(free), j.commands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
 }
 
@@ -56,5 +57,6 @@ func (j *Joining) file(d *database, kind string) string {
 		folder = "/var/opt/mssql/data"
 	}
 	name := notInFileNames.ReplaceAllString(d.name, "_")
-	return path.Join(folder, fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), kind))
+	return path.Join(folder,
+		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), kind))
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Window bounds the time for which databases that join keep a group from failing over. However many join, a replica that
-// could be promoted has them all within firstCopyWithin, or they leave again. The zero value is ready for use.
+// Window bounds the time for which databases that join keep a group from failing over. However many join, a replica
+// that could be promoted has them all within firstCopyWithin, or they leave again. The zero value is ready for use.
 type Window struct {
 	mu    sync.Mutex
 	open  int
@@ -70,11 +70,14 @@ func (j *Joining) price(d *database) error {
 		first = append(first, tsql.SetAutoCloseOff(d.name))
 	}
 	if !d.chain || !d.full {
-		first = append(first, "a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
+		first = append(first,
+			"a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
 	}
 	took := max(time.Duration(float64(d.bytes)/seedingRate)*time.Second, time.Minute).Round(time.Minute)
-	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, the group cannot fail over without data loss. "+
-		"When that is all right: %s, or run on the primary: %s", d.name, humanize.Size(d.bytes), humanize.Age(took), j.command(), tsql.AddDatabaseByHand(j.Task.Group, d.name))
+	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
+		"the group cannot fail over without data loss. "+
+		"When that is all right: %s, or run on the primary: %s",
+		d.name, humanize.Size(d.bytes), humanize.Age(took), j.command(), tsql.AddDatabaseByHand(j.Task.Group, d.name))
 	if len(first) > 0 {
 		text += "; before it: " + strings.Join(first, " ")
 	}
@@ -82,7 +85,8 @@ func (j *Joining) price(d *database) error {
 }
 
 // firstCopy waits for a replica that could be promoted with the database, and takes it out of
-// the group again where none comes in time. A large database has come from the store: its time counts from when its send queue last shrank.
+// the group again where none comes in time. A large database has come from the store: its time counts from when its
+// send queue last shrank.
 func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) error {
 	p := seedingProgress{at: j.Clock.Now()}
 	var shortest int64
@@ -95,7 +99,9 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 			case r.Int(tsql.CopySecondaries) == 0 || r.Int(tsql.CopySynchronized) > 0:
 				return nil
 			}
-			if queue := r.Int(tsql.CopyQueue); d.bytes > JoinsAtOnce && queue > 0 && (shortest == 0 || queue < shortest) {
+			if queue := r.Int(tsql.CopyQueue); d.bytes > JoinsAtOnce &&
+				queue > 0 &&
+				(shortest == 0 || queue < shortest) {
 				shortest = queue
 				began = j.Clock.Now()
 			}
@@ -119,12 +125,17 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 		forgotten = j.Record.Leave(d.name, d.family) // first: else a person seems to have done it
 	}
 	if err := j.exec(ctx, statementTimeout, tsql.RemoveDatabase(j.Task.Group, d.name)); err != nil {
-		return fmt.Errorf("take database %s out of the group, which cannot fail over while no replica has a copy: %w", d.name, err)
+		return fmt.Errorf("take database %s out of the group, which cannot fail over while no replica has a copy: %w",
+			d.name, err)
 	}
 	if forgotten != nil {
 		return forgotten
 	}
-	return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, so that the group can fail over", d.name, humanize.Duration(firstCopyWithin))}
+	return &ag.Error{
+		Kind: ag.ErrTimeout,
+		Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, "+
+			"so that the group can fail over", d.name, humanize.Duration(firstCopyWithin)),
+	}
 }
 
 // seedingProgress tells a seeding that makes progress from one that has stalled.

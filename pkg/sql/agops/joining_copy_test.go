@@ -23,11 +23,19 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 		percent       int
 		stalled       bool
 	}{
-		{after: 0, copied: 0, total: 0, percent: 0, stalled: false}, {after: 5*time.Minute - time.Second, copied: 0, total: 0, percent: 0, stalled: false}, {after: 5 * time.Minute, copied: 0, total: 0, percent: 0, stalled: true}, // no stream
-		{after: 6 * time.Minute, copied: 0, total: 100, percent: 0, stalled: false}, {after: 36*time.Minute - time.Second, copied: 0, total: 100, percent: 0, stalled: false}, {after: 36 * time.Minute, copied: 0, total: 100, percent: 0, stalled: true},
+		// no stream
+		{after: 0, copied: 0, total: 0, percent: 0, stalled: false},
+		{after: 5*time.Minute - time.Second, copied: 0, total: 0, percent: 0, stalled: false},
+		{after: 5 * time.Minute, copied: 0, total: 0, percent: 0, stalled: true},
+		{after: 6 * time.Minute, copied: 0, total: 100, percent: 0, stalled: false},
+		{after: 36*time.Minute - time.Second, copied: 0, total: 100, percent: 0, stalled: false},
+		{after: 36 * time.Minute, copied: 0, total: 100, percent: 0, stalled: true},
 		{after: 37 * time.Minute, copied: 42, total: 100, percent: 42, stalled: false},
 	} {
-		if text := p.saw("orders", x.copied, x.total, now.Add(x.after)); strings.Contains(text, "stalled") != x.stalled || p.percent != x.percent {
+		if text := p.saw(
+			"orders", x.copied, x.total, now.Add(x.after),
+		); strings.Contains(text, "stalled") != x.stalled ||
+			p.percent != x.percent {
 			t.Errorf("after %s: %q, %d %%", x.after, text, p.percent)
 		}
 	}
@@ -89,11 +97,21 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 	for _, c := range []struct {
 		bytes, floor int64
 		removed      bool
-	}{{bytes: 2 << 40, floor: 0, removed: false}, {bytes: 2 << 40, floor: 100, removed: true}, {bytes: JoinsAtOnce, floor: 0, removed: true}} {
+	}{
+		{bytes: 2 << 40, floor: 0, removed: false},
+		{bytes: 2 << 40, floor: 100, removed: true},
+		{bytes: JoinsAtOnce, floor: 0, removed: true},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			q := &sendQueue{kb: 200, floor: c.floor}
-			j := Joining{Clock: clock.RealClock{}, Say: func(string, int) {}, Dial: func(context.Context) (mssql.Conn, error) { return q, nil }}
-			if err := j.firstCopy(t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now()); q.removed != c.removed || (err != nil) != c.removed {
+			j := Joining{
+				Clock: clock.RealClock{},
+				Say:   func(string, int) {},
+				Dial:  func(context.Context) (mssql.Conn, error) { return q, nil },
+			}
+			if err := j.firstCopy(
+				t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now(),
+			); q.removed != c.removed || (err != nil) != c.removed {
 				t.Errorf("%+v: removed %t, %v", c, q.removed, err)
 			}
 		})

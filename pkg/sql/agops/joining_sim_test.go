@@ -29,7 +29,8 @@ func (b *bench) ask(i int, query string) string {
 	return v.String
 }
 
-const backupsOfApp = "SELECT COUNT(*) FROM msdb.dbo.backupset AS b JOIN msdb.dbo.backupmediafamily AS m ON m.media_set_id = b.media_set_id WHERE b.database_name = N'App' AND "
+const backupsOfApp = "SELECT COUNT(*) FROM msdb.dbo.backupset AS b JOIN msdb.dbo.backupmediafamily AS m ON " +
+	"m.media_set_id = b.media_set_id WHERE b.database_name = N'App' AND "
 
 func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 	t.Parallel()
@@ -37,7 +38,8 @@ func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 		b := startBench(t, 2, "app")
 		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
 		for i := range b.cluster.Nodes {
-			if owner := b.ask(i, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'app'"); owner != "sa" {
+			if owner := b.ask(i,
+				"SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'app'"); owner != "sa" {
 				t.Errorf("on ag1-%d it belongs to %q", i, owner)
 			}
 		}
@@ -52,11 +54,24 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 		files  string // what was left on the volume
 		full   string // full backups afterwards
 	}{
-		"with a log chain":            {before: []string{"BACKUP DATABASE [App] TO DISK = N'/var/opt/mssql/data/own.bak'"}, full: "1"},
-		"with a full backup and none": {before: []string{"BACKUP DATABASE [App] TO DISK = N'NUL'", "ALTER DATABASE [App] SET RECOVERY SIMPLE"}, files: ".dif", full: "1"},
-		"without any backup":          {files: ".bak", full: "1"},
-		"after minimally logged changes": {before: []string{"BACKUP DATABASE [App] TO DISK = N'NUL'", "ALTER DATABASE [App] SET RECOVERY BULK_LOGGED",
-			"ALTER DATABASE [App] SET RECOVERY FULL"}, files: ".trn", full: "1"},
+		"with a log chain": {
+			before: []string{"BACKUP DATABASE [App] TO DISK = N'/var/opt/mssql/data/own.bak'"},
+			full:   "1",
+		},
+		"with a full backup and none": {
+			before: []string{"BACKUP DATABASE [App] TO DISK = N'NUL'", "ALTER DATABASE [App] SET RECOVERY SIMPLE"},
+			files:  ".dif",
+			full:   "1",
+		},
+		"without any backup": {files: ".bak", full: "1"},
+		"after minimally logged changes": {
+			before: []string{
+				"BACKUP DATABASE [App] TO DISK = N'NUL'", "ALTER DATABASE [App] SET RECOVERY BULK_LOGGED",
+				"ALTER DATABASE [App] SET RECOVERY FULL",
+			},
+			files: ".trn",
+			full:  "1",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -64,7 +79,8 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 				b := startBench(t, 2)
 				e := b.engine()
 				b.until("the group", e, 90*time.Second, made)
-				b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'", "CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
+				b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'",
+					"CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
 				for i := range x.before {
 					x.before[i] = strings.ReplaceAll(x.before[i], "/var/opt/mssql/data", b.cluster.Nodes[0].Dir)
 				}
@@ -76,14 +92,16 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 				if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "1" {
 					t.Errorf("there are %s databases", n)
 				}
-				if owner := b.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'App'"); owner != "ann" {
+				if owner := b.ask(0,
+					"SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'App'"); owner != "ann" {
 					t.Errorf("it belongs to %q", owner)
 				}
 				if n := b.ask(0, backupsOfApp+"b.type = 'D'"); n != x.full {
 					t.Errorf("there are %s full backups, want %s", n, x.full)
 				}
 				kept := agops.KeptBackups(b.memory)
-				if (x.files == "" && len(kept) != 0) || (x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0"))) {
+				if (x.files == "" && len(kept) != 0) ||
+					(x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0"))) {
 					t.Errorf("people are told to keep %q", kept)
 				}
 			})
@@ -100,12 +118,15 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '1'")
 		b.policy.Databases = []string{"app"}
 		r := b.until("the database to be taken out", e, 90*time.Second, func(r agops.Report) bool {
-			return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool { return strings.Contains(s.LastError, "taken out again") })
+			return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool {
+				return strings.Contains(s.LastError, "taken out again")
+			})
 		})
 		if n := b.ask(0, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "0" {
 			t.Errorf("%s databases are in the group: %+v", n, r.Setup)
 		}
-		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app"}); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "taken out again") {
+		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app"}); a.State != ag.TaskFailed ||
+			!strings.Contains(a.Error.Message, "taken out again") {
 			t.Errorf("whoever asks meanwhile hears %+v", a)
 		}
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '0'")
@@ -116,7 +137,10 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 // After CREATE DATABASE the primary moved: what is left there is empty, and blocks the copy.
 func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *testing.T) {
 	t.Parallel()
-	own := []string{"CREATE DATABASE [app]", "BACKUP DATABASE [app] TO DISK = N'NUL' WITH NAME = N'kubectl-mssql: new database'"}
+	own := []string{
+		"CREATE DATABASE [app]",
+		"BACKUP DATABASE [app] TO DISK = N'NUL' WITH NAME = N'kubectl-mssql: new database'",
+	}
 	for name, x := range map[string]struct {
 		there []string
 		stays bool
@@ -138,9 +162,12 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 					return
 				}
 				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
+					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
+						return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1"
+					})
 				})
-				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || !strings.Contains(m, "MODIFY NAME") {
+				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") ||
+					!strings.Contains(m, "MODIFY NAME") {
 					t.Errorf("the ways out are missing: %s", m)
 				}
 				if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
@@ -151,8 +178,8 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 	}
 }
 
-// A person has taken a database out of the group and dropped it on the primary. The copies stay on the secondaries, and one
-// of those becomes the primary.
+// A person has taken a database out of the group and dropped it on the primary. The copies stay on the secondaries, and
+// one of those becomes the primary.
 func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 	t.Parallel()
 	for name, readings := range map[string]engine.Readings{"ONLINE": {}, "RESTORING": {RemovedRestoring: true}} {
@@ -168,9 +195,12 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 				b.until("the switchover", e, 90*time.Second, inStep("ag1-1"))
 				b.policy.Databases = []string{"app", "old"}
 				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay })
+					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
+						return x.Reason == ag.ReasonCopyInTheWay
+					})
 				})
-				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [old]") || !strings.Contains(m, "RESTORE DATABASE [old] WITH RECOVERY") {
+				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [old]") ||
+					!strings.Contains(m, "RESTORE DATABASE [old] WITH RECOVERY") {
 					t.Errorf("the ways out are missing: %s", m)
 				}
 				if n := b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "1" {
@@ -198,15 +228,20 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
 				if name == "ONLINE" { // it may be the last copy of something: a person decides
 					r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-						return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
+						return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
+							return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1"
+						})
 					})
-					if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || strings.Contains(m, "MODIFY NAME") {
+					if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") ||
+						strings.Contains(m, "MODIFY NAME") {
 						t.Errorf("the way out is not the right one: %s", m)
 					}
 					b.asSA(1, "DROP DATABASE [app]")
 				}
 				b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+					return inStep("ag1-0")(r) &&
+						b.ask(1,
+							"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 				})
 			})
 		})
@@ -225,13 +260,16 @@ func TestOnServersACopyThatHasOnlySaidToJoinNeedsARestart(t *testing.T) {
 		b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
 		b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
 			return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
-				return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" && strings.Contains(x.Message, "restart")
+				return x.Reason == ag.ReasonCopyInTheWay &&
+					x.Replica == "ag1-1" &&
+					strings.Contains(x.Message, "restart")
 			})
 		})
 		b.kill(1)
 		b.start(1)
 		b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-			return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+			return inStep("ag1-0")(r) &&
+				b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 		})
 	})
 }

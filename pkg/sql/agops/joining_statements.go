@@ -17,11 +17,19 @@ func (j *Joining) look(ctx context.Context) (*database, error) {
 		return nil, err
 	}
 	return &database{
-		family: r.Text(tsql.DatabaseFamily), name: r.Text(tsql.DatabaseName), sa: r.Text(tsql.DatabaseSA), folder: r.Text(tsql.BackupFolder),
-		state: mssql.Word(*r, tsql.DatabaseState, ag.DatabaseStates),
-		full:  r.Int(tsql.DatabaseModel) == 1, autoClose: r.Bool(tsql.DatabaseAutoClose), chain: r.Bool(tsql.DatabaseLogChain),
-		grouped: r.Bool(tsql.DatabaseGrouped), ofSA: r.Bool(tsql.DatabaseOfSA), bytes: r.Int(tsql.DatabasePages) * pageSize,
-		ageMinutes: r.Int(tsql.DatabaseAge), collation: r.Text(tsql.DatabaseCollation),
+		family:     r.Text(tsql.DatabaseFamily),
+		name:       r.Text(tsql.DatabaseName),
+		sa:         r.Text(tsql.DatabaseSA),
+		folder:     r.Text(tsql.BackupFolder),
+		state:      mssql.Word(*r, tsql.DatabaseState, ag.DatabaseStates),
+		full:       r.Int(tsql.DatabaseModel) == 1,
+		autoClose:  r.Bool(tsql.DatabaseAutoClose),
+		chain:      r.Bool(tsql.DatabaseLogChain),
+		grouped:    r.Bool(tsql.DatabaseGrouped),
+		ofSA:       r.Bool(tsql.DatabaseOfSA),
+		bytes:      r.Int(tsql.DatabasePages) * pageSize,
+		ageMinutes: r.Int(tsql.DatabaseAge),
+		collation:  r.Text(tsql.DatabaseCollation),
 	}, nil
 }
 
@@ -36,7 +44,9 @@ func (j *Joining) query(ctx context.Context, batch string) (*mssql.Row, error) {
 }
 
 func (j *Joining) exec(ctx context.Context, timeout time.Duration, batch string) error {
-	return j.with(ctx, timeout, func(ctx context.Context, c mssql.Conn) error { return mssql.ExecGuarded(ctx, c, batch) })
+	return j.with(ctx, timeout, func(ctx context.Context, c mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, c, batch)
+	})
 }
 
 // with opens a session; 0 is no time limit but that of the task.

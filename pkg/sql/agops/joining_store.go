@@ -12,8 +12,8 @@ import (
 type StoreCopies interface {
 	// Usable reports whether the policy and the other instance managers allow that for a database.
 	Usable(ctx context.Context, name string) bool
-	// CatchUp starts or continues it, and returns nil when the database can be added at once. It does not wait long: the
-	// error is a [Copying] until then. Any other error means that this way is closed for now.
+	// CatchUp starts or continues it, and returns nil when the database can be added at once. It does not wait long:
+	// the error is a [Copying] until then. Any other error means that this way is closed for now.
 	CatchUp(ctx context.Context, name, family string) error
 }
 
@@ -36,17 +36,23 @@ func (j *Joining) large(ctx context.Context, d *database) error {
 	if err := j.settings(ctx, d, true); err != nil {
 		return err
 	}
-	var err error = Copying("waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy")
+	var err error = Copying(
+		"waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy",
+	)
 	if d.full && d.chain {
 		j.Say("checking the copies of database "+d.name, 0)
 		err = j.Copies.CatchUp(ctx, d.name, d.family)
 	}
 	if step, is := errors.AsType[Copying](err); is {
-		return &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("database %s joins from the backup store: %s", d.name, step)}
+		return &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: fmt.Sprintf("database %s joins from the backup store: %s", d.name, step),
+		}
 	}
 	if err == nil || j.Task.Agreed {
 		return ctx.Err()
 	}
 	_, price := ag.PersonNeeded(j.price(d).Error())
-	return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "the secondaries cannot restore it from the backup store (%v), and %s", err, price)
+	return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+		"the secondaries cannot restore it from the backup store (%v), and %s", err, price)
 }

@@ -27,14 +27,18 @@ func (j *Joining) orphans(ctx context.Context) []string {
 		name := u.Text(tsql.OrphanUser)
 		login := u.Text(tsql.LoginColumn)
 		if login == "" && j.Task.Imported {
-			out = append(out, "user "+name+" has no login on this server; to copy its login with the password from the source: "+j.commands().ImportLogin(name))
+			out = append(out,
+				"user "+name+" has no login on this server; to copy its login with the password from the source: "+
+					j.commands().ImportLogin(name))
 			continue
 		}
 		if login == "" {
-			out = append(out, "user "+name+" has no login on this server: create one and map the user to it, or drop the user")
+			out = append(out,
+				"user "+name+" has no login on this server: create one and map the user to it, or drop the user")
 			continue
 		}
-		out = append(out, fmt.Sprintf("user %s has another SID than login %s, which therefore does not get its rights (Msg 916); to map it, run in the database: %s",
+		out = append(out, fmt.Sprintf("user %s has another SID than login %s, which therefore does not get its "+
+			"rights (Msg 916); to map it, run in the database: %s",
 			name, login, tsql.MapUserManually(name, login)))
 	}
 	if more := len(users) - mostOrphans; more > 0 {
@@ -83,7 +87,9 @@ func OrphanedUsers(ctx context.Context, database string, sessions ...mssql.Conn)
 			continue
 		}
 		users = slices.DeleteFunc(users, func(u mssql.Row) bool {
-			return !slices.ContainsFunc(rows, func(r mssql.Row) bool { return r.Text(tsql.OrphanUser) == u.Text(tsql.OrphanUser) })
+			return !slices.ContainsFunc(rows, func(r mssql.Row) bool {
+				return r.Text(tsql.OrphanUser) == u.Text(tsql.OrphanUser)
+			})
 		})
 	}
 	return users, nil

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// elsewhere keeps an empty database from taking the place of one that another replica has: people would find the new one,
-// and the one with their data could not join any more.
+// elsewhere keeps an empty database from taking the place of one that another replica has: people would find the new
+// one, and the one with their data could not join any more.
 func (j *Joining) elsewhere(ctx context.Context) error {
 	if j.Others == nil {
 		return nil
@@ -20,20 +20,25 @@ func (j *Joining) elsewhere(ctx context.Context) error {
 	taken, silent := objectsync.Taken(j.Others(ctx, j.Task.Name))
 	switch {
 	case taken != nil:
-		return ag.NeedPerson(ag.ReasonOnAnotherReplica, "%s has a database %s outside the group, and the primary has none, so no empty one is created. "+
-			"To keep it, make %s the primary and add it there: %s && %s. "+
-			"If you do not need it, run on %s: DROP DATABASE %s; or give it another name: ALTER DATABASE %s MODIFY NAME = %s",
+		return ag.NeedPerson(ag.ReasonOnAnotherReplica,
+			"%s has a database %s outside the group, and the primary has none, so no empty one is created. "+
+				"To keep it, make %s the primary and add it there: %s && %s. "+
+				"If you do not need it, run on %s: DROP DATABASE %s; or give it another name: "+
+				"ALTER DATABASE %s MODIFY NAME = %s",
 			taken.Replica, taken.Name, taken.Replica, j.commands().FailoverTo(taken.Replica), j.command(),
 			taken.Replica, tsql.Ident(taken.Name), tsql.Ident(taken.Name), tsql.Ident(taken.Name+"_old"))
 	case len(silent) > 0 && !j.Task.Agreed:
-		return ag.NeedPerson(ag.ReasonHistoryUnknown, "%s, so it is not known whether that replica has a database %s outside the group. "+
-			"The database is created when every replica has responded. To create it now: %s", strings.Join(silent, "; "), j.Task.Name, j.command())
+		return ag.NeedPerson(ag.ReasonHistoryUnknown,
+			"%s, so it is not known whether that replica has a database %s outside the group. "+
+				"The database is created when every replica has responded. To create it now: %s",
+			strings.Join(silent, "; "), j.Task.Name, j.command())
 	}
 	return nil
 }
 
-// leftovers keeps a restored database out of the group while other replicas have copies of the one that it replaces. Such a copy
-// cannot follow the restored database, and it can hold commits that no backup has, so only a person drops it.
+// leftovers keeps a restored database out of the group while other replicas have copies of the one that
+// it replaces. Such a copy cannot follow the restored database, and it can hold commits that no backup
+// has, so only a person drops it.
 func (j *Joining) leftovers(ctx context.Context, name string, f objectsync.Found) error {
 	if !f.Restored || j.Others == nil {
 		return nil
@@ -41,14 +46,18 @@ func (j *Joining) leftovers(ctx context.Context, name string, f objectsync.Found
 	var replicas, commands []string
 	for _, x := range j.Others(ctx, name) {
 		if x.Name != "" && !x.Empty {
-			replicas, commands = append(replicas, x.Replica), append(commands, j.commands().Query(x.Replica, "DROP DATABASE "+tsql.Ident(x.Name)))
+			replicas, commands = append(replicas, x.Replica), append(commands,
+				j.commands().Query(x.Replica, "DROP DATABASE "+tsql.Ident(x.Name)))
 		}
 	}
 	if len(replicas) == 0 {
 		return nil
 	}
-	return ag.NeedPerson(ag.ReasonCopyInTheWay, "database %s is restored, and joins the group when its old copy on %s is gone. That copy may have later commits than the "+
-		"restored database. If you need nothing in it, run: %s", name, strings.Join(replicas, " and "), strings.Join(commands, "; "))
+	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+		"database %s is restored, and joins the group when its old copy on %s is gone. "+
+			"That copy may have later commits than the "+
+			"restored database. If you need nothing in it, run: %s",
+		name, strings.Join(replicas, " and "), strings.Join(commands, "; "))
 }
 
 // makeWay looks after what a secondary has of that name outside the group. A copy that is
@@ -60,7 +69,8 @@ func (j *Joining) makeWay(ctx context.Context) error {
 	}
 	j.Say("making way for the copy of database "+d.name, 0)
 	if d.state == ag.DatabaseRestoring {
-		if err = j.exec(ctx, databaseTimeout, tsql.JoinCopy(j.Task.Group, d.name)); err == nil || has(err, msgCopyHasJoined) {
+		if err = j.exec(ctx, databaseTimeout, tsql.JoinCopy(j.Task.Group, d.name)); err == nil ||
+			has(err, msgCopyHasJoined) {
 			return j.awaitJoined(ctx, d.name)
 		}
 		if has(err, msgCopyLacksLog) || has(err, msgLogTaken) {
@@ -80,15 +90,17 @@ func (j *Joining) makeWay(ctx context.Context) error {
 	if has(err, msgNotInRole) {
 		// Outside of a group only REMOVE DATABASE leaves such a copy. It cannot be read, and nothing tells
 		// whether the primary's database is still the one that it was copied from.
-		return ag.NeedPerson(ag.ReasonCopyInTheWay, "the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
-			"When the primary has the data that you want, run there: DROP DATABASE %s", d.name, tsql.Ident(d.name))
+		return ag.NeedPerson(ag.ReasonCopyInTheWay,
+			"the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
+				"When the primary has the data that you want, run there: DROP DATABASE %s", d.name, tsql.Ident(d.name))
 	}
 	why := "it is not known to be empty and made by the operator"
 	if err != nil {
 		why = err.Error()
 	}
 	return ag.NeedPerson(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
-		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: ALTER DATABASE %s MODIFY NAME = %s",
+		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: "+
+		"ALTER DATABASE %s MODIFY NAME = %s",
 		d.name, why, tsql.Ident(d.name), tsql.Ident(d.name), tsql.Ident(d.name+"_old"))
 }
 
@@ -103,11 +115,17 @@ func (j *Joining) copyAgain(ctx context.Context, name string) error {
 		return err
 	}
 	if d == nil {
-		return &ag.Error{Kind: ag.ErrMsg, Number: msgLogTaken, Message: "the transaction log of database " + name + " was backed up" + j.logTaken(ctx) +
-			" while the database was copied to this replica: it is copied again"}
+		return &ag.Error{
+			Kind:   ag.ErrMsg,
+			Number: msgLogTaken,
+			Message: "the transaction log of database " + name + " was backed up" + j.logTaken(ctx) +
+				" while the database was copied to this replica: it is copied again",
+		}
 	}
-	return ag.NeedPerson(ag.ReasonCopyInTheWay, "the copy of database %s here "+advice.LacksLog+"%s. If you need nothing in it, "+
-		"pause your log backups until the database is on every replica, and run there: DROP DATABASE %s", name, j.logTaken(ctx), tsql.Ident(name))
+	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+		"the copy of database %s here "+advice.LacksLog+"%s. If you need nothing in it, "+
+			"pause your log backups until the database is on every replica, and run there: DROP DATABASE %s",
+		name, j.logTaken(ctx), tsql.Ident(name))
 }
 
 // logTaken tells who took the newest log backup, where and when, if a replica remembers one.
@@ -130,8 +148,10 @@ func (j *Joining) awaitJoined(ctx context.Context, name string) error {
 			return err
 		}
 		if j.Clock.Since(began) >= joinedWithin {
-			return ag.NeedPerson(ag.ReasonCopyInTheWay, "the server says that its copy of database %s has joined, and it has not: "+
-				"it holds on to one that was dropped, until it is restarted: %s", name, j.commands().RestartReplica(j.Replica))
+			return ag.NeedPerson(ag.ReasonCopyInTheWay,
+				"the server says that its copy of database %s has joined, and it has not: "+
+					"it holds on to one that was dropped, until it is restarted: %s",
+				name, j.commands().RestartReplica(j.Replica))
 		}
 		if !sleep(ctx, j.Clock, copyLook) {
 			return ctx.Err()

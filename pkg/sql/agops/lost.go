@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A replica whose volume is lost leaves the commit rule before it is seeded again. In the rule it would have to answer before
-// another replica is promoted, and it has nothing to tell (R13). A copy that still works on a volume that is being deleted is
-// given up in the same way, but only while the group can do without it.
+// A replica whose volume is lost leaves the commit rule before it is seeded again. In the rule it would have to answer
+// before another replica is promoted, and it has nothing to tell (R13). A copy that still works on a volume that is
+// being deleted is given up in the same way, but only while the group can do without it.
 
 // withoutCopies reports whether a member of the commit rule has no copies, or is about to give them up.
 func withoutCopies(snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) bool {
@@ -25,7 +25,9 @@ func withoutCopies(snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) 
 		return r.Local.Reach == ag.ReachOK || !works(r)
 	}
 	// The volume was wiped under its PVC, as a local disk is when its machine is stopped.
-	wasMember := slices.ContainsFunc(auth.Sequences, func(s ag.ReplicaSequence) bool { return s.Replica == r.Name && s.Sequence > 0 })
+	wasMember := slices.ContainsFunc(auth.Sequences, func(s ag.ReplicaSequence) bool {
+		return s.Replica == r.Name && s.Sequence > 0
+	})
 	return wasMember && Blank(r)
 }
 
@@ -49,8 +51,8 @@ type Hold struct {
 // LastCopy is the Why of a replica without which the group would lose its databases.
 const LastCopy = "no other replica has a volume that stays"
 
-// inUse returns why a working copy is kept. Copies go one at a time, from the highest ordinal, and only while all others are
-// complete.
+// inUse returns why a working copy is kept. Copies go one at a time, from the highest ordinal, and only
+// while all others are complete.
 func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
 	others := 0
 	for i := range snap.Replicas {
@@ -60,7 +62,8 @@ func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
 			continue
 		case !complete(primary, o):
 			return Hold{Why: o.Name + " has not caught up"}
-		case o.Pod.VolumeLoss != ag.VolumePresent && (r.Name == primary.Name || (o.Ordinal > r.Ordinal && complete(primary, r))):
+		case o.Pod.VolumeLoss != ag.VolumePresent &&
+			(r.Name == primary.Name || (o.Ordinal > r.Ordinal && complete(primary, r))):
 			return Hold{Why: "the volume of " + o.Name + " is replaced first"}
 		}
 		if o.Mode != ag.ModeConfigurationOnly {
@@ -88,11 +91,12 @@ func complete(primary, r *ag.Replica) bool {
 	case r.Mode == ag.ModeConfigurationOnly:
 		return true
 	}
-	return almostInStep(primary, r) && (r.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || inStepWithPrimary(r))
+	return almostInStep(primary, r) &&
+		(r.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || inStepWithPrimary(r))
 }
 
-// VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or being
-// deleted. Either step gives up what is left of its copy.
+// VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or
+// being deleted. Either step gives up what is left of its copy.
 func (r *Report) VolumeHold(replica string) Hold {
 	x := r.Snapshot.Find(replica)
 	primary := undisputed(r.Snapshot, r.Authority)
@@ -137,7 +141,10 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 		}
 	}
 	if r.Decision.Successor == "" {
-		return Hold{Why: "it is the primary, and no replica takes over automatically", Person: !r.Policy.AutoFailover || !r.Policy.Handover}
+		return Hold{
+			Why:    "it is the primary, and no replica takes over automatically",
+			Person: !r.Policy.AutoFailover || !r.Policy.Handover,
+		}
 	}
 	return Hold{}
 }

@@ -13,19 +13,36 @@ func wholeGroup(n int) *Report {
 		return []ag.Database{{Name: "app", State: ag.DatabaseOnline, Joined: true, Sync: ag.SyncSynchronized}}
 	}
 	r := &Report{
-		Policy:    ag.Policy{External: true, K: -1, AutoFailover: true, Handover: true},
-		Authority: ag.Authority{Exists: true, Epoch: 1, Holder: ag.Run{Replica: "a", PodUID: "a", Nonce: "a"}, LastPrimary: "a", Notes: &ag.Notes{Term: ag.Term{Epoch: 1}}},
-		Memory:    ag.Memory{Initialized: true},
-		Decision:  ag.Decision{Successor: "b"},
+		Policy: ag.Policy{External: true, K: -1, AutoFailover: true, Handover: true},
+		Authority: ag.Authority{
+			Exists:      true,
+			Epoch:       1,
+			Holder:      ag.Run{Replica: "a", PodUID: "a", Nonce: "a"},
+			LastPrimary: "a",
+			Notes:       &ag.Notes{Term: ag.Term{Epoch: 1}},
+		},
+		Memory:   ag.Memory{Initialized: true},
+		Decision: ag.Decision{Successor: "b"},
 	}
 	var configured []ag.ConfiguredReplica
 	for i := range n {
 		name := string(rune('a' + i))
 		r.Snapshot.Replicas = append(r.Snapshot.Replicas, ag.Replica{
-			Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Pod: ag.Pod{Exists: true, UID: name, PVCUID: "first"},
+			Name:    name,
+			Ordinal: i,
+			Mode:    ag.ModeSynchronous,
+			Pod:     ag.Pod{Exists: true, UID: name, PVCUID: "first"},
 			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: name, Nonce: name},
-			Local:   ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, ServerName: name, HADR: true, Endpoint: ag.EndpointStarted, Sequence: 1, Databases: copies()},
-			Remote:  &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies()},
+			Local: ag.Local{
+				Reach:      ag.ReachOK,
+				Role:       ag.RoleSecondary,
+				ServerName: name,
+				HADR:       true,
+				Endpoint:   ag.EndpointStarted,
+				Sequence:   1,
+				Databases:  copies(),
+			},
+			Remote: &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies()},
 		})
 		configured = append(configured, ag.ConfiguredReplica{Server: name, Mode: ag.ModeSynchronous})
 		r.Authority.Rule.Set = append(r.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "first"})
@@ -71,49 +88,234 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		hold     string
 		person   bool
 	}{
-		"its node is gone":                 {replicas: 3, of: "c", changes: []change{dead("c")}, becomes: ag.ModeAsynchronous, hold: "", person: false},
-		"its node is gone, under Required": {replicas: 3, of: "c", changes: []change{dead("c"), required}, becomes: ag.ModeAsynchronous, hold: "", person: false},
-		"two nodes are gone":               {replicas: 3, of: "c", changes: []change{dead("b"), dead("c")}, becomes: stays, hold: "", person: false},
-		"a primary of 0.1.0":               {replicas: 3, of: "c", changes: []change{dead("c"), on("a", func(x *ag.Replica) { x.Manager.Level = 0 })}, becomes: stays, hold: "", person: false},
-		"wiped under its PVC": {replicas: 3, of: "c", changes: []change{on("c", func(x *ag.Replica) {
-			x.Local.Role = ag.RoleNone
-			x.Local.Databases = nil
-		})},
-			becomes: ag.ModeAsynchronous, hold: "not checked", person: false},
-		"its server lives on without a pod": {replicas: 3, of: "c", changes: []change{dead("c"), on("c", func(x *ag.Replica) { x.Remote.Connected = true })},
-			becomes: ag.ModeAsynchronous, hold: "still connected", person: false},
-		"it may hold more": {replicas: 3, of: "c", changes: []change{dead("c"), func(r *Report) { r.Authority.Notes.MayHoldMore = []string{"c"} }},
-			becomes: ag.ModeAsynchronous, hold: "forced failover", person: true},
-		"it is unchecked": {replicas: 3, of: "c", changes: []change{dead("c"), func(r *Report) { r.Authority.Notes.Unchecked = []string{"c"} }},
-			becomes: ag.ModeAsynchronous, hold: "has not followed", person: true},
-		"the primary is damaged": {replicas: 3, of: "c", changes: []change{dead("c"), on("a", func(x *ag.Replica) { x.Manager.Damaged = []ag.DamagedDatabase{{Name: "app"}} })},
-			becomes: ag.ModeAsynchronous, hold: "damaged pages", person: true},
-		"an operation runs":           {replicas: 3, of: "c", changes: []change{deleting("c"), left, func(r *Report) { r.Authority.Operation = &ag.Operation{} }}, becomes: stays, hold: "no primary", person: false},
-		"deleted under its pod":       {replicas: 3, of: "c", changes: []change{deleting("c")}, becomes: ag.ModeAsynchronous, hold: "leaves the commit rule first", person: false},
-		"it has left":                 {replicas: 3, of: "c", changes: []change{deleting("c"), left}, becomes: stays, hold: "", person: false},
-		"the other is behind":         {replicas: 3, of: "c", changes: []change{deleting("c"), behind}, becomes: stays, hold: "b has not caught up", person: false},
-		"it has left, and is needed":  {replicas: 3, of: "c", changes: []change{deleting("c"), left, behind}, becomes: ag.ModeSynchronous, hold: "b has not caught up", person: false},
-		"the highest goes first":      {replicas: 3, of: "b", changes: []change{deleting("b"), deleting("c")}, becomes: stays, hold: "c is replaced first", person: false},
-		"the primary goes last":       {replicas: 3, of: "a", changes: []change{deleting("a"), deleting("b")}, becomes: stays, hold: "b is replaced first", person: false},
-		"the primary has a successor": {replicas: 3, of: "a", changes: []change{deleting("a")}, becomes: stays, hold: "", person: false},
-		"the primary has none": {replicas: 3, of: "a", changes: []change{deleting("a"), func(r *Report) {
-			r.Decision.Successor = ""
-			r.Policy.AutoFailover = false
-		}}, becomes: stays, hold: "no replica takes over", person: true},
-		"the only replica":               {replicas: 1, of: "a", changes: []change{deleting("a")}, becomes: stays, hold: "no other replica", person: true},
-		"with a database of its own":     {replicas: 1, of: "a", changes: []change{deleting("a"), own}, becomes: stays, hold: "no other replica", person: true},
-		"and a second that is behind":    {replicas: 2, of: "a", changes: []change{deleting("a"), own, behind}, becomes: stays, hold: "b has not caught up", person: false},
-		"one of a pair":                  {replicas: 2, of: "b", changes: []change{deleting("b")}, becomes: stays, hold: "", person: false},
-		"one of a pair, under Required":  {replicas: 2, of: "b", changes: []change{deleting("b"), required}, becomes: stays, hold: "writes would stop", person: true},
-		"both of a pair":                 {replicas: 2, of: "b", changes: []change{deleting("a"), deleting("b")}, becomes: stays, hold: "no other replica", person: true},
-		"it has a database of its own":   {replicas: 3, of: "c", changes: []change{deleting("c"), on("c", func(x *ag.Replica) { x.Local.UserDatabases = []ag.UserDatabase{{Name: "own"}} })}, becomes: stays, hold: "database own", person: true},
-		"it is fenced, as during reinit": {replicas: 3, of: "c", changes: []change{dead("c"), on("c", func(x *ag.Replica) { x.Fenced = true })}, becomes: ag.ModeAsynchronous, hold: "fenced", person: false},
+		"its node is gone": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c")},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "",
+			person:   false,
+		},
+		"its node is gone, under Required": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), required},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "",
+			person:   false,
+		},
+		"two nodes are gone": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("b"), dead("c")},
+			becomes:  stays,
+			hold:     "",
+			person:   false,
+		},
+		"a primary of 0.1.0": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), on("a", func(x *ag.Replica) { x.Manager.Level = 0 })},
+			becomes:  stays,
+			hold:     "",
+			person:   false,
+		},
+		"wiped under its PVC": {
+			replicas: 3,
+			of:       "c",
+			changes: []change{on("c", func(x *ag.Replica) {
+				x.Local.Role = ag.RoleNone
+				x.Local.Databases = nil
+			})},
+			becomes: ag.ModeAsynchronous,
+			hold:    "not checked",
+			person:  false,
+		},
+		"its server lives on without a pod": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), on("c", func(x *ag.Replica) { x.Remote.Connected = true })},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "still connected",
+			person:   false,
+		},
+		"it may hold more": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.MayHoldMore = []string{"c"} }},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "forced failover",
+			person:   true,
+		},
+		"it is unchecked": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.Unchecked = []string{"c"} }},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "has not followed",
+			person:   true,
+		},
+		"the primary is damaged": {
+			replicas: 3,
+			of:       "c",
+			changes: []change{
+				dead("c"),
+				on("a", func(x *ag.Replica) { x.Manager.Damaged = []ag.DamagedDatabase{{Name: "app"}} }),
+			},
+			becomes: ag.ModeAsynchronous,
+			hold:    "damaged pages",
+			person:  true,
+		},
+		"an operation runs": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{deleting("c"), left, func(r *Report) { r.Authority.Operation = &ag.Operation{} }},
+			becomes:  stays,
+			hold:     "no primary",
+			person:   false,
+		},
+		"deleted under its pod": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{deleting("c")},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "leaves the commit rule first",
+			person:   false,
+		},
+		"it has left": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{deleting("c"), left},
+			becomes:  stays,
+			hold:     "",
+			person:   false,
+		},
+		"the other is behind": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{deleting("c"), behind},
+			becomes:  stays,
+			hold:     "b has not caught up",
+			person:   false,
+		},
+		"it has left, and is needed": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{deleting("c"), left, behind},
+			becomes:  ag.ModeSynchronous,
+			hold:     "b has not caught up",
+			person:   false,
+		},
+		"the highest goes first": {
+			replicas: 3,
+			of:       "b",
+			changes:  []change{deleting("b"), deleting("c")},
+			becomes:  stays,
+			hold:     "c is replaced first",
+			person:   false,
+		},
+		"the primary goes last": {
+			replicas: 3,
+			of:       "a",
+			changes:  []change{deleting("a"), deleting("b")},
+			becomes:  stays,
+			hold:     "b is replaced first",
+			person:   false,
+		},
+		"the primary has a successor": {
+			replicas: 3,
+			of:       "a",
+			changes:  []change{deleting("a")},
+			becomes:  stays,
+			hold:     "",
+			person:   false,
+		},
+		"the primary has none": {
+			replicas: 3,
+			of:       "a",
+			changes: []change{deleting("a"), func(r *Report) {
+				r.Decision.Successor = ""
+				r.Policy.AutoFailover = false
+			}},
+			becomes: stays,
+			hold:    "no replica takes over",
+			person:  true,
+		},
+		"the only replica": {
+			replicas: 1,
+			of:       "a",
+			changes:  []change{deleting("a")},
+			becomes:  stays,
+			hold:     "no other replica",
+			person:   true,
+		},
+		"with a database of its own": {
+			replicas: 1,
+			of:       "a",
+			changes:  []change{deleting("a"), own},
+			becomes:  stays,
+			hold:     "no other replica",
+			person:   true,
+		},
+		"and a second that is behind": {
+			replicas: 2,
+			of:       "a",
+			changes:  []change{deleting("a"), own, behind},
+			becomes:  stays,
+			hold:     "b has not caught up",
+			person:   false,
+		},
+		"one of a pair": {
+			replicas: 2,
+			of:       "b",
+			changes:  []change{deleting("b")},
+			becomes:  stays,
+			hold:     "",
+			person:   false,
+		},
+		"one of a pair, under Required": {
+			replicas: 2,
+			of:       "b",
+			changes:  []change{deleting("b"), required},
+			becomes:  stays,
+			hold:     "writes would stop",
+			person:   true,
+		},
+		"both of a pair": {
+			replicas: 2,
+			of:       "b",
+			changes:  []change{deleting("a"), deleting("b")},
+			becomes:  stays,
+			hold:     "no other replica",
+			person:   true,
+		},
+		"it has a database of its own": {
+			replicas: 3,
+			of:       "c",
+			changes: []change{
+				deleting("c"),
+				on("c", func(x *ag.Replica) { x.Local.UserDatabases = []ag.UserDatabase{{Name: "own"}} }),
+			},
+			becomes: stays,
+			hold:    "database own",
+			person:  true,
+		},
+		"it is fenced, as during reinit": {
+			replicas: 3,
+			of:       "c",
+			changes:  []change{dead("c"), on("c", func(x *ag.Replica) { x.Fenced = true })},
+			becomes:  ag.ModeAsynchronous,
+			hold:     "fenced",
+			person:   false,
+		},
 	} {
 		r := wholeGroup(c.replicas)
 		for _, change := range c.changes {
 			change(r)
 		}
-		if h := r.VolumeHold(c.of); h.Person != c.person || !strings.Contains(h.Why, c.hold) || (h.Why == "") != (c.hold == "") {
+		if h := r.VolumeHold(c.of); h.Person != c.person ||
+			!strings.Contains(h.Why, c.hold) ||
+			(h.Why == "") != (c.hold == "") {
 			t.Errorf("%s: the hold is %+v, want %q (person: %t)", name, h, c.hold, c.person)
 		}
 		d := &draftPlan{}

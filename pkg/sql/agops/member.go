@@ -26,7 +26,15 @@ const (
 //
 // CREATE and JOIN are documented to want a member of sysadmin. When c is the session of one,
 // owner names the login that steers the group afterwards; else it is empty.
-func MakeMember(ctx context.Context, c mssql.Conn, clk clock.Clock, t ag.MemberTask, statement time.Duration, owner string, say func(step string)) error {
+func MakeMember(
+	ctx context.Context,
+	c mssql.Conn,
+	clk clock.Clock,
+	t ag.MemberTask,
+	statement time.Duration,
+	owner string,
+	say func(step string),
+) error {
 	say("making " + t.Replica.Server + " a member of group " + t.Group)
 	err := patiently(ctx, clk, say, func() error {
 		if !t.Create {
@@ -41,8 +49,18 @@ func MakeMember(ctx context.Context, c mssql.Conn, clk clock.Clock, t ag.MemberT
 			return err
 		}
 		return mssql.ExecGuarded(ctx, c, tsql.CreateGroup(tsql.Group{
-			Name: t.Group, External: t.External, Lease: time.Duration(t.LeaseSeconds) * time.Second, Contained: t.Contained, Reuse: reuse,
-			First: tsql.Replica{Server: t.Replica.Server, URL: t.Replica.URL, Mode: t.Replica.Mode, Readable: t.Replica.Readable, IntentOnly: t.Replica.IntentOnly},
+			Name:      t.Group,
+			External:  t.External,
+			Lease:     time.Duration(t.LeaseSeconds) * time.Second,
+			Contained: t.Contained,
+			Reuse:     reuse,
+			First: tsql.Replica{
+				Server:     t.Replica.Server,
+				URL:        t.Replica.URL,
+				Mode:       t.Replica.Mode,
+				Readable:   t.Replica.Readable,
+				IntentOnly: t.Replica.IntentOnly,
+			},
 		}, now.Add(statement)))
 	})
 	if err != nil && !already(err) {
@@ -50,7 +68,9 @@ func MakeMember(ctx context.Context, c mssql.Conn, clk clock.Clock, t ag.MemberT
 	}
 	if owner != "" {
 		say("handing group " + t.Group + " to " + owner)
-		if err := visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.HandOver(t.Group, owner)) }); err != nil {
+		if err := visible(ctx, clk, func() error {
+			return mssql.ExecGuarded(ctx, c, tsql.HandOver(t.Group, owner))
+		}); err != nil {
 			return err
 		}
 	}
@@ -67,7 +87,9 @@ func MakeMember(ctx context.Context, c mssql.Conn, clk clock.Clock, t ag.MemberT
 // AllowSeeding lets a group create databases on the server behind c.
 func AllowSeeding(ctx context.Context, c mssql.Conn, clk clock.Clock, group string, sysadmin bool) error {
 	if sysadmin {
-		err := visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabaseAsSA(group)) })
+		err := visible(ctx, clk, func() error {
+			return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabaseAsSA(group))
+		})
 		var e *ag.Error
 		if !errors.As(err, &e) || e.Kind != ag.ErrMsg {
 			return err

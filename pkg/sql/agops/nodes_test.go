@@ -31,20 +31,59 @@ func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 		source apiNodes
 		ended  bool
 	}{
-		"the cache is older than the run":       {cached: ag.Node{Name: "worker", Ready: true, BootID: "first"}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, ended: false},
-		"it was rebooted":                       {cached: ag.Node{Name: "worker", Ready: true, BootID: "third"}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "third"}}, ended: true},
-		"the API server does not answer":        {cached: ag.Node{Name: "worker", Ready: true, BootID: "third"}, source: apiNodes{}, ended: false},
-		"it is off, and marked":                 {cached: ag.Node{Name: "worker", OutOfService: true}, source: apiNodes{"worker": {Name: "worker", OutOfService: true}}, ended: true},
-		"the mark was taken away since":         {cached: ag.Node{Name: "worker", OutOfService: true}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, ended: false},
-		"the wrong node was marked: it is up":   {cached: ag.Node{Name: "worker", Ready: true, OutOfService: true, BootID: "second"}, source: apiNodes{}, ended: false},
-		"another node was rebooted":             {cached: ag.Node{Name: "other", Ready: true, BootID: "first"}, source: apiNodes{}, ended: false},
-		"the cache shows nothing that matters":  {cached: ag.Node{Name: "worker", Ready: true, BootID: "second"}, source: apiNodes{}, ended: false},
-		"the API server shows another boot yet": {cached: ag.Node{Name: "worker", Ready: true, BootID: "first"}, source: apiNodes{"worker": {Name: "worker", BootID: "third"}}, ended: true},
+		"the cache is older than the run": {
+			cached: ag.Node{Name: "worker", Ready: true, BootID: "first"},
+			source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}},
+			ended:  false,
+		},
+		"it was rebooted": {
+			cached: ag.Node{Name: "worker", Ready: true, BootID: "third"},
+			source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "third"}},
+			ended:  true,
+		},
+		"the API server does not answer": {
+			cached: ag.Node{Name: "worker", Ready: true, BootID: "third"},
+			source: apiNodes{},
+			ended:  false,
+		},
+		"it is off, and marked": {
+			cached: ag.Node{Name: "worker", OutOfService: true},
+			source: apiNodes{"worker": {Name: "worker", OutOfService: true}},
+			ended:  true,
+		},
+		"the mark was taken away since": {
+			cached: ag.Node{Name: "worker", OutOfService: true},
+			source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}},
+			ended:  false,
+		},
+		"the wrong node was marked: it is up": {
+			cached: ag.Node{Name: "worker", Ready: true, OutOfService: true, BootID: "second"},
+			source: apiNodes{},
+			ended:  false,
+		},
+		"another node was rebooted": {
+			cached: ag.Node{Name: "other", Ready: true, BootID: "first"},
+			source: apiNodes{},
+			ended:  false,
+		},
+		"the cache shows nothing that matters": {
+			cached: ag.Node{Name: "worker", Ready: true, BootID: "second"},
+			source: apiNodes{},
+			ended:  false,
+		},
+		"the API server shows another boot yet": {
+			cached: ag.Node{Name: "worker", Ready: true, BootID: "first"},
+			source: apiNodes{"worker": {Name: "worker", BootID: "third"}},
+			ended:  true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := NewEngine(Options{Clock: clocktesting.NewFakeClock(time.Unix(1, 0)), Nodes: c.source})
-			s := ag.Snapshot{Nodes: []ag.Node{c.cached}, Replicas: []ag.Replica{{Name: "ag1-0", Pod: ag.Pod{Node: c.cached.Name, BootID: c.cached.BootID}}}}
+			s := ag.Snapshot{
+				Nodes:    []ag.Node{c.cached},
+				Replicas: []ag.Replica{{Name: "ag1-0", Pod: ag.Pod{Node: c.cached.Name, BootID: c.cached.BootID}}},
+			}
 			e.source(context.Background(), ag.Authority{Holder: holder}, &s)
 			if ended := s.Nodes[0].Ended(holder) != ""; ended != c.ended {
 				t.Errorf("proves the end: %v, want %v (%+v)", ended, c.ended, s.Nodes[0])

@@ -10,11 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// unattended is how long a FAILOVER stays open after the last pass that has seen its grant. It exceeds the longest pass.
+// unattended is how long a FAILOVER stays open after the last pass that has seen its grant. It exceeds
+// the longest pass.
 const unattended = 150 * time.Second
 
-// openFailovers keeps the session of a FAILOVER that outlasts its pass, by the group's UID. The statement may be waiting for
-// the recovery of the databases, and the server may drop it with its session.
+// openFailovers keeps the session of a FAILOVER that outlasts its pass, by the group's UID. The statement may be
+// waiting for the recovery of the databases, and the server may drop it with its session.
 type openFailovers struct{ groups sync.Map }
 
 type openFailover struct {
@@ -36,7 +37,12 @@ func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c ms
 	}
 	o.end(uid)
 	open, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	f := &openFailover{action: a, answer: make(chan error, 1), cancel: cancel, deadline: time.AfterFunc(unattended, cancel)}
+	f := &openFailover{
+		action:   a,
+		answer:   make(chan error, 1),
+		cancel:   cancel,
+		deadline: time.AfterFunc(unattended, cancel),
+	}
 	o.groups.Store(uid, f)
 	go func() { f.answer <- exec(open) }()
 	select {
@@ -51,8 +57,8 @@ func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c ms
 	return &ag.Error{Kind: ag.ErrTimeout, Message: a.Replica + " has not answered FAILOVER yet"}
 }
 
-// attend returns the server's late answer, once. It cancels a statement whose promotion was given up, so a pass must call it
-// before it acts.
+// attend returns the server's late answer, once. It cancels a statement whose promotion was given up, so a pass must
+// call it before it acts.
 func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.Outcome {
 	v, _ := o.groups.Load(uid)
 	f, ok := v.(*openFailover)
@@ -67,7 +73,8 @@ func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.O
 	select {
 	case err := <-f.answer:
 		o.end(uid)
-		if e := mssql.AsError(err); promoting && (e == nil || e.Kind != ag.ErrTimeout) { // a lost connection is no answer
+		// a lost connection is no answer
+		if e := mssql.AsError(err); promoting && (e == nil || e.Kind != ag.ErrTimeout) {
 			return []ag.Outcome{{Action: f.action, Err: e}}
 		}
 	default:

@@ -35,10 +35,30 @@ func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 		every, open time.Duration
 		answers     int
 	}{
-		"attended":  {record: ag.Authority{Epoch: 2, Operation: promoting}, every: time.Minute, open: 10 * time.Minute, answers: 1},
-		"given up":  {record: ag.Authority{Epoch: 3, Operation: promoting}, every: time.Minute, open: statementTimeout + time.Minute, answers: 0},
-		"canceled":  {record: ag.Authority{Epoch: 2}, every: time.Minute, open: statementTimeout + time.Minute, answers: 0},
-		"no passes": {record: ag.Authority{Epoch: 2, Operation: promoting}, every: time.Hour, open: unattended, answers: 0},
+		"attended": {
+			record:  ag.Authority{Epoch: 2, Operation: promoting},
+			every:   time.Minute,
+			open:    10 * time.Minute,
+			answers: 1,
+		},
+		"given up": {
+			record:  ag.Authority{Epoch: 3, Operation: promoting},
+			every:   time.Minute,
+			open:    statementTimeout + time.Minute,
+			answers: 0,
+		},
+		"canceled": {
+			record:  ag.Authority{Epoch: 2},
+			every:   time.Minute,
+			open:    statementTimeout + time.Minute,
+			answers: 0,
+		},
+		"no passes": {
+			record:  ag.Authority{Epoch: 2, Operation: promoting},
+			every:   time.Hour,
+			open:    unattended,
+			answers: 0,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -18,8 +18,16 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 		{name: "no wait is a short pause", wait: nil, want: brisk},
 		{name: "a wait without an exact end is a short pause", wait: &ag.Wait{}, want: brisk},
 		{name: "a long wait is looked at briskly", wait: &ag.Wait{Left: 10 * time.Second}, want: brisk},
-		{name: "one that ends within the next pass is slept through to its end", wait: &ag.Wait{Left: took + 450*time.Millisecond}, want: 450 * time.Millisecond},
-		{name: "one that ends within the pause is not overslept", wait: &ag.Wait{Left: took + 50*time.Millisecond}, want: 50 * time.Millisecond},
+		{
+			name: "one that ends within the next pass is slept through to its end",
+			wait: &ag.Wait{Left: took + 450*time.Millisecond},
+			want: 450 * time.Millisecond,
+		},
+		{
+			name: "one that ends within the pause is not overslept",
+			wait: &ag.Wait{Left: took + 50*time.Millisecond},
+			want: 50 * time.Millisecond,
+		},
 		{name: "one that has ended in this pass is a short pause", wait: &ag.Wait{Left: took}, want: brisk},
 	} {
 		t.Run(c.name, func(t *testing.T) {

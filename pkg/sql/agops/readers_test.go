@@ -15,16 +15,24 @@ func TestSecondaryConnections_FollowTheSpec(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 2)
 		e := b.engine()
-		for _, want := range []struct{ readable, intent bool }{{readable: true, intent: true}, {readable: true, intent: false}, {readable: true, intent: true}, {readable: false, intent: true}} {
+		for _, want := range []struct{ readable, intent bool }{
+			{readable: true, intent: true},
+			{readable: true, intent: false},
+			{readable: true, intent: true},
+			{readable: false, intent: true},
+		} {
 			b.mu.Lock()
 			b.policy.Replicas = slices.Clone(b.policy.Replicas)
-			b.policy.IntentOnly, b.policy.Replicas[0].Readable, b.policy.Replicas[1].Readable = want.intent, want.readable, want.readable
+			b.policy.IntentOnly, b.policy.Replicas[0].Readable, b.policy.Replicas[1].Readable = want.intent,
+				want.readable, want.readable
 			b.mu.Unlock()
 			b.until("the connections of the spec", e, 90*time.Second, func(r agops.Report) bool {
 				configured := r.Snapshot.Replicas[0].Local.Configured
-				return r.Setup.Done && len(configured) == 2 && !slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
-					return c.Readable != want.readable || c.IntentOnly != (want.readable && want.intent)
-				})
+				return r.Setup.Done &&
+					len(configured) == 2 &&
+					!slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
+						return c.Readable != want.readable || c.IntentOnly != (want.readable && want.intent)
+					})
 			})
 		}
 	})

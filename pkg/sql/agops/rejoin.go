@@ -37,7 +37,9 @@ func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag
 			return nil
 		}
 		return MakeMember(ctx, c, x.Clock, ag.MemberTask{
-			Group: group, External: pass.Policy.External, Replica: ag.ConfiguredReplica{Server: replica, Mode: seen.Mode},
+			Group:    group,
+			External: pass.Policy.External,
+			Replica:  ag.ConfiguredReplica{Server: replica, Mode: seen.Mode},
 		}, pass.Policy.Timing.Q, "", func(string) {})
 	})
 }
@@ -48,7 +50,11 @@ func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
 		return false, err
 	}
 	left := len(results) == 1 && len(results[0].Rows) == 1 && results[0].Row(0).Int(tsql.LeftColumn) == 0
-	return left, &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgGroupUninitialized, Message: "the server has not finished leaving the group yet"}
+	return left, &ag.Error{
+		Kind:    ag.ErrMsg,
+		Number:  ag.MsgGroupUninitialized,
+		Message: "the server has not finished leaving the group yet",
+	}
 }
 
 // repeat tries until it is done or the time is over, as long as the server answers with errors of

@@ -32,11 +32,16 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 		b.cluster.Cut(0, 2)
 		b.cluster.Cut(2, 0)
 		b.asSA(1, "ALTER AVAILABILITY GROUP [ag1] SET (WRITE_LEASE_VALIDITY = 15)",
-			"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP [ag1] FAILOVER")
+			"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP "+
+				"[ag1] FAILOVER")
 		b.await("ag1-1 to be PRIMARY", func() bool { return b.role(1) == "PRIMARY" })
 		b.mu.Lock()
 		b.version++
-		b.auth.GivenUp = []ag.GivenUp{{Epoch: b.auth.Epoch, Run: ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: b.nonce(1)}, Before: before}}
+		b.auth.GivenUp = []ag.GivenUp{{
+			Epoch:  b.auth.Epoch,
+			Run:    ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: b.nonce(1)},
+			Before: before,
+		}}
 		b.mu.Unlock()
 		b.asSA(1, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 		b.await("ag1-1 to be offline", func() bool { return b.role(1) == "RESOLVING" })
@@ -82,7 +87,11 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 		})
 		b.until("the primary to be promoted again", e, 180*time.Second, func(r agops.Report) bool {
 			h := r.Memory.History
-			return len(h) > 0 && h[0].From == "ag1-0" && h[0].To == "ag1-0" && h[0].Kind == "planned" && r.Authority.Operation == nil
+			return len(h) > 0 &&
+				h[0].From == "ag1-0" &&
+				h[0].To == "ag1-0" &&
+				h[0].Kind == "planned" &&
+				r.Authority.Operation == nil
 		})
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (1)")
 		b.start(1)
@@ -144,7 +153,10 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 		}
 		x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
 		pass := agops.Pass{Key: key, Policy: b.policy, Snapshot: r.Snapshot, Authority: r.Authority}
-		if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-2", Databases: []string{"app"}}); e != nil {
+		if e := x.Execute(context.Background(), pass, ag.Reseed{
+			Replica:   "ag1-2",
+			Databases: []string{"app"},
+		}); e != nil {
 			t.Fatal(e)
 		}
 		b.until("the copy", e, 120*time.Second, inStep("ag1-0"))
@@ -156,7 +168,10 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 		}
 		pass.Snapshot = r.Snapshot
 		pass.Authority = r.Authority
-		if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-0", Databases: []string{"app"}}); e == nil || e.Kind != ag.ErrGuard {
+		if e := x.Execute(context.Background(), pass, ag.Reseed{
+			Replica:   "ag1-0",
+			Databases: []string{"app"},
+		}); e == nil || e.Kind != ag.ErrGuard {
 			t.Errorf("on the primary: %v, want the guard's refusal", e)
 		}
 	})

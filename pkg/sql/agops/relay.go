@@ -20,9 +20,10 @@ const (
 	eventCertificateCopied = "CertificateCopied"
 )
 
-// relaying is the state of one group's relay, which copies a needed certificate from a replica that has it to those that lack it.
-// It runs in the background, one certificate at a time, so that a server that hangs delays no pass. The key exists only in that
-// goroutine. The engine's mutex guards the fields.
+// relaying is the state of one group's relay, which copies a needed certificate from a replica that has
+// it to those that lack it.
+// It runs in the background, one certificate at a time, so that a server that hangs delays no pass. The key exists only
+// in that goroutine. The engine's mutex guards the fields.
 type relaying struct {
 	running bool
 	// ended has the last attempt for each certificate, by thumbprint.
@@ -55,7 +56,8 @@ func (e *Engine) trackCertificates(r *Report) ag.Certificates {
 	return now
 }
 
-// relay starts to copy the certificate that has waited longest. It needs no primary: a failover can wait for a certificate.
+// relay starts to copy the certificate that has waited longest. It needs no primary: a failover can wait
+// for a certificate.
 func (e *Engine) relay(r *Report, began time.Time) {
 	if e.rotator == nil || r.Conflict || r.Policy.Paused || len(r.Memory.Certificates) == 0 || e.omit.Has("relay") {
 		return
@@ -71,7 +73,8 @@ func (e *Engine) relay(r *Report, began time.Time) {
 		switch {
 		case len(c.Lacking(r.Snapshot)) == 0:
 			continue
-		case g.running || last.at.After(began) || (last.failure != "" && began.Sub(last.at) < relayAgain): // the snapshot may be older
+		// the snapshot may be older
+		case g.running || last.at.After(began) || (last.failure != "" && began.Sub(last.at) < relayAgain):
 		case next == nil || last.at.Before(g.ended[next.Thumbprint].at):
 			next = &c
 		}
@@ -88,7 +91,11 @@ func (e *Engine) relay(r *Report, began time.Time) {
 	e.rotator.Go(func(ctx context.Context) {
 		started := e.clock.Now()
 		events, failures := e.rotator.Setup.copyCertificate(ctx, &seen, *next)
-		x, done := relayed{at: e.clock.Now(), failure: strings.Join(failures, "; ")}, Done{Key: seen.Key, What: "copy " + next.String(), Took: e.clock.Since(started)}
+		x, done := relayed{at: e.clock.Now(), failure: strings.Join(failures, "; ")}, Done{
+			Key:  seen.Key,
+			What: "copy " + next.String(),
+			Took: e.clock.Since(started),
+		}
 		if x.failure != "" {
 			done.Err = &ag.Error{Kind: ag.ErrUnknown, Message: x.failure}
 		}
@@ -100,13 +107,20 @@ func (e *Engine) relay(r *Report, began time.Time) {
 }
 
 // copyCertificate asks the holders in turn for a certificate, and gives it to each replica that lacks it.
-func (s *Setup) copyCertificate(ctx context.Context, r *Report, c ag.Certificate) (events []ag.Event, failures []string) {
+func (s *Setup) copyCertificate(
+	ctx context.Context,
+	r *Report,
+	c ag.Certificate,
+) (events []ag.Event, failures []string) {
 	for _, from := range c.Holders {
 		if why, command := ag.OlderManager(r.Snapshot.Find(from), ag.LevelKeys, r.Policy.Commands()); why != "" {
 			failures = append(failures, why+", which cannot export it. To update it: "+command)
 			continue
 		}
-		key, err := s.askOnce(ctx, r, from, ag.Task{Kind: ag.TaskExportCertificate, Export: &ag.ExportTask{Thumbprint: c.Thumbprint}})
+		key, err := s.askOnce(ctx, r, from, ag.Task{
+			Kind:   ag.TaskExportCertificate,
+			Export: &ag.ExportTask{Thumbprint: c.Thumbprint},
+		})
 		if err != nil {
 			failures = append(failures, fmt.Sprintf("cannot export it from %s: %v", from, err))
 			continue
@@ -128,7 +142,8 @@ func (s *Setup) copyCertificate(ctx context.Context, r *Report, c ag.Certificate
 func (s *Setup) askOnce(ctx context.Context, r *Report, replica string, t ag.Task) (*ag.CertificateTask, error) {
 	to := r.Snapshot.Find(replica)
 	if to.Manager.Reach != ag.ReachOK {
-		return nil, errors.New("its instance manager does not respond. Bring that replica back, or create the certificate from your backup of it")
+		return nil, errors.New("its instance manager does not respond. Bring that replica back, " +
+			"or create the certificate from your backup of it")
 	}
 	t.ID = string(t.Kind)
 	t.AGUID = r.Policy.UID

@@ -30,9 +30,15 @@ func encrypted(holders ...string) *Report {
 func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 	t.Parallel()
 	r := encrypted("a", "b")
-	all := decide.Decide(decide.Input{Policy: r.Policy, Authority: r.Authority, Snapshot: r.Snapshot, Memory: r.Memory}).Readiness
+	all := decide.Decide(decide.Input{
+		Policy:    r.Policy,
+		Authority: r.Authority,
+		Snapshot:  r.Snapshot,
+		Memory:    r.Memory,
+	}).Readiness
 	for _, x := range all {
-		if lacks := strings.Contains(x.Message, "lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || (lacks && x.Ready) {
+		if lacks := strings.Contains(x.Message,
+			"lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || (lacks && x.Ready) {
 			t.Errorf("%+v", x)
 		}
 	}
@@ -60,7 +66,9 @@ func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 			r.Authority.Sequences = nil
 			change(r.Snapshot.Find("c"))
 			plan := (&Setup{}).Plan(r.Policy, r.Memory, r.Snapshot, r.Authority, nil, r.Now)
-			waits := plan.Step == nil && len(plan.Report.Blocks) == 1 && plan.Report.Blocks[0].Reason == ag.ReasonCertificateMissing
+			waits := plan.Step == nil &&
+				len(plan.Report.Blocks) == 1 &&
+				plan.Report.Blocks[0].Reason == ag.ReasonCertificateMissing
 			if goes := plan.Step != nil && plan.Step.kind == step; waits != (len(holders) == 2) || goes == waits {
 				t.Errorf("%s with the certificate on %v: %+v", step, holders, plan.Report)
 			}
@@ -86,7 +94,8 @@ func TestCertificates_TheVolumeWithTheLastCopyIsKept(t *testing.T) {
 		for i := range r.Snapshot.Replicas { // as when all volumes are replaced in turn
 			r.Snapshot.Replicas[i].Pod.VolumeLoss = ag.VolumeDeleting
 		}
-		if h := r.VolumeHold(c.of); strings.Contains(h.Why, "last copy of certificate 0xAA") != c.kept || h.Person != c.person {
+		if h := r.VolumeHold(c.of); strings.Contains(h.Why, "last copy of certificate 0xAA") != c.kept ||
+			h.Person != c.person {
 			t.Errorf("%s: %+v", name, h)
 		}
 	}

@@ -65,13 +65,15 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 	}
 }
 
-// noteTrusted records that a rotation has had the servers of a report trust the next certificate of a replica. If none was
-// missing, that spares the exchange, which would run within a pass, when the endpoint changes.
+// noteTrusted records that a rotation has had the servers of a report trust the next certificate of a replica. If none
+// was missing, that spares the exchange, which would run within a pass, when the endpoint changes.
 func (e *Engine) noteTrusted(r *Report, replica, certificate string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	t := e.trust[r.Policy.UID]
-	if t == nil || !t.has(trustPairs(r.Snapshot)) || slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
+	if t == nil ||
+		!t.has(trustPairs(r.Snapshot)) ||
+		slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
 		return
 	}
 	t.successors = map[string]string{replica: certificate + "/" + r.Snapshot.Find(replica).Manager.Nonce}
@@ -106,7 +108,10 @@ func trustPairs(snap ag.Snapshot) map[[2]string][2]string {
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
 		// One whose manager does not answer has just been lost, or is no other run than before.
-		if r.Local.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Local.Endpoint == ag.EndpointMissing || r.Local.Endpoint == "" {
+		if r.Local.Reach != ag.ReachOK ||
+			r.Manager.Nonce == "" ||
+			r.Local.Endpoint == ag.EndpointMissing ||
+			r.Local.Endpoint == "" {
 			continue
 		}
 		if !strings.HasPrefix(strings.ToLower(r.Local.EndpointCertificate), certificatePrefix) {

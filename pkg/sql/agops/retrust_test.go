@@ -21,8 +21,16 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	away := w.server("ag1-1")
 	fresh := w.server("ag1-2")
 	away.down = true
-	*fresh = server{w: w, name: fresh.name, role: ag.RoleNone, run: 2,
-		certificates: map[string]bool{}, logins: map[string]bool{}, granted: map[string]bool{}, databases: map[string]*database{}}
+	*fresh = server{
+		w:            w,
+		name:         fresh.name,
+		role:         ag.RoleNone,
+		run:          2,
+		certificates: map[string]bool{},
+		logins:       map[string]bool{},
+		granted:      map[string]bool{},
+		databases:    map[string]*database{},
+	}
 	passes := func(n int) {
 		t.Helper()
 		for range n {
@@ -35,12 +43,16 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	}
 	passes(20)
 	if fresh.certificate == "" || away.granted[fresh.certificate] {
-		t.Fatalf("certificate %q; trusted by a server that was away: %v", fresh.certificate, away.granted[fresh.certificate])
+		t.Fatalf("certificate %q; trusted by a server that was away: %v",
+			fresh.certificate, away.granted[fresh.certificate])
 	}
 	away.down = false
 	away.run = 2
 	passes(20)
-	got := map[string]bool{"away trusts fresh": away.granted[fresh.certificate], "fresh trusts away": fresh.granted[away.certificate]}
+	got := map[string]bool{
+		"away trusts fresh": away.granted[fresh.certificate],
+		"fresh trusts away": fresh.granted[away.certificate],
+	}
 	if diff := cmp.Diff(map[string]bool{"away trusts fresh": true, "fresh trusts away": true}, got); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
@@ -70,7 +82,10 @@ func TestANewProcessChecksTheCertificatesWithoutAFurtherLogin(t *testing.T) {
 	delete(w.server("ag1-1").granted, peer)
 	logins := &counted{Servers: w}
 	e := agops.NewEngine(agops.Options{
-		Observer: w, Store: w, Clock: w.clock, Identity: "controller/new",
+		Observer: w,
+		Store:    w,
+		Clock:    w.clock,
+		Identity: "controller/new",
 		Executor: agops.SQLExecutor{Servers: logins, Managers: w, Kube: w, Clock: w.clock},
 		Setup:    &agops.Setup{Servers: logins, Kept: w, Clock: w.clock},
 	})

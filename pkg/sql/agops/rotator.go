@@ -12,8 +12,8 @@ import (
 // rotationTimeout is the deadline of one step of a rotation.
 const rotationTimeout = 30 * time.Second
 
-// Rotator takes the steps that package rotation chooses. They run in the background, at most one for each group, so that a
-// server that hangs delays no pass and no failover.
+// Rotator takes the steps that package rotation chooses. They run in the background, at most one for each group, so
+// that a server that hangs delays no pass and no failover.
 type Rotator struct {
 	// Setup provides the connections.
 	Setup *Setup
@@ -32,8 +32,8 @@ type rotating struct {
 	endedAt time.Time
 }
 
-// collect returns the state of a group with its step. A step counts as running until a pass begins after its end: an earlier
-// snapshot may not show its effect.
+// collect returns the state of a group with its step. A step counts as running until a pass begins after its end: an
+// earlier snapshot may not show its effect.
 func (x *Rotator) collect(uid string, began time.Time) (g *rotating, running *rotation.Step, ended *rotation.Outcome) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -88,8 +88,15 @@ func (e *Engine) rotate(ctx context.Context, r *Report, began time.Time) error {
 	}
 	g, running, ended := e.rotator.collect(r.Policy.UID, began)
 	plan := rotation.Next(rotation.Input{
-		Now: r.Now, Policy: r.Policy, Memory: r.Memory, Authority: r.Authority, Snapshot: r.Snapshot,
-		Busy: busyWith(r), Running: running, Ended: ended, Seen: g.seen,
+		Now:       r.Now,
+		Policy:    r.Policy,
+		Memory:    r.Memory,
+		Authority: r.Authority,
+		Snapshot:  r.Snapshot,
+		Busy:      busyWith(r),
+		Running:   running,
+		Ended:     ended,
+		Seen:      g.seen,
 	})
 	g.seen = plan.Seen
 	r.Rotation = plan.Progress

@@ -30,7 +30,10 @@ func (s rotationSteps) take(ctx context.Context, step rotation.Step) (string, er
 		return s.prepare(ctx, replica)
 	case step.Aside:
 		_, err := s.setup.task(ctx, s.r, replica, rotationTimeout, ag.Task{
-			ID: fmt.Sprintf("reconnect/%d", s.r.Now.Unix()), Kind: ag.TaskReconnect, AGUID: s.r.Policy.UID, Epoch: s.r.Authority.Epoch,
+			ID:        fmt.Sprintf("reconnect/%d", s.r.Now.Unix()),
+			Kind:      ag.TaskReconnect,
+			AGUID:     s.r.Policy.UID,
+			Epoch:     s.r.Authority.Epoch,
 			Reconnect: &ag.ReconnectTask{Endpoint: endpoint, Certificate: step.Certificate},
 		})
 		return "", err
@@ -96,7 +99,10 @@ func (s rotationSteps) successor(ctx context.Context, c mssql.Conn, owner *ag.Re
 	if made := facts.find(name); made != nil && made.private {
 		return *made, nil
 	}
-	return certificate{}, &ag.Error{Kind: ag.ErrGuard, Message: "certificate " + name + " is missing or has no private key"}
+	return certificate{}, &ag.Error{
+		Kind:    ag.ErrGuard,
+		Message: "certificate " + name + " is missing or has no private key",
+	}
 }
 
 // trust imports a peer's certificate, and checks by its thumbprint that the server has this very one.
@@ -109,7 +115,11 @@ func trust(ctx context.Context, c mssql.Conn, peer certificate, der []byte, endp
 		return err
 	}
 	if mine := facts.find(peer.name); mine == nil || !bytes.Equal(mine.thumbprint, peer.thumbprint) {
-		return &ag.Error{Kind: ag.ErrGuard, Message: "it has another certificate with the name " + peer.name + ". Drop that certificate and its login there"}
+		return &ag.Error{
+			Kind: ag.ErrGuard,
+			Message: "it has another certificate with the name " + peer.name +
+				". Drop that certificate and its login there",
+		}
 	}
 	return nil
 }

@@ -18,7 +18,8 @@ import (
 // drops a group.
 type Setup struct {
 	Servers Servers
-	// Kept lends the sessions of the pass's reading, for statements that leave nothing in a session; nil: Servers does all.
+	// Kept lends the sessions of the pass's reading, for statements that leave nothing in a session; nil:
+	// Servers does all.
 	Kept Servers
 	// Tasks does what only a member of sysadmin may do, where the manager can; nil: Servers does all.
 	Tasks Tasks
@@ -99,7 +100,8 @@ func (s SetupStep) counted() bool {
 	switch s.kind {
 	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeave:
 		return false
-	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepDatabase, stepApart, stepMakeWay, stepSeed, stepCommitRule:
+	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepDatabase,
+		stepApart, stepMakeWay, stepSeed, stepCommitRule:
 	case stepRemove, stepDropGroup, stepRelease, stepForget, stepEndpointAgain:
 	}
 	return true
@@ -138,12 +140,23 @@ func (d *draftPlan) wait(format string, args ...any) {
 }
 
 func (d *draftPlan) block(reason, replica, format string, args ...any) {
-	d.report.Blocks = append(d.report.Blocks, ag.Block{Reason: reason, Replica: replica, Message: fmt.Sprintf(format, args...)})
+	d.report.Blocks = append(d.report.Blocks, ag.Block{
+		Reason:  reason,
+		Replica: replica,
+		Message: fmt.Sprintf(format, args...),
+	})
 }
 
 // Plan chooses the next step. It is pure. Once there is a group, that is the one whose last try is the
 // longest ago, so that none that cannot succeed yet holds up the others. Seedings to the stalled replicas do not go on.
-func (s *Setup) Plan(p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authority, stalled []string, now time.Time) SetupPlan {
+func (s *Setup) Plan(
+	p ag.Policy,
+	m ag.Memory,
+	snap ag.Snapshot,
+	auth ag.Authority,
+	stalled []string,
+	now time.Time,
+) SetupPlan {
 	d := &draftPlan{omit: s.Omit, certificates: m.Certificates}
 	switch {
 	case p.Paused:
@@ -155,7 +168,11 @@ func (s *Setup) Plan(p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authori
 		planMembers(d, p, m, snap, auth, stalled, now)
 	}
 	plan := SetupPlan{Report: d.report, Memory: m}
-	plan.Report.Done = m.Initialized && !p.Paused && len(d.steps) == 0 && len(d.report.Waiting) == 0 && len(d.report.Blocks) == 0
+	plan.Report.Done = m.Initialized &&
+		!p.Paused &&
+		len(d.steps) == 0 &&
+		len(d.report.Waiting) == 0 &&
+		len(d.report.Blocks) == 0
 	plan.Memory.Setup = append(wanted(m.Setup, d.steps, now), d.listed...)
 	var tried time.Time
 	for i := range d.steps {

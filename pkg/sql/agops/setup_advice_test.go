@@ -17,22 +17,40 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 		want   string
 	}{
 		"a suspended copy has the newest configuration, too": {change: func([]ag.Replica) {}, want: "ag1-1"},
-		"one was primary, and shows its slowest secondary":   {change: func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" }, want: "ag1-0"},
-		"two of them were forced away from a third": {change: func(r []ag.Replica) {
-			r[2].Local.Databases[0].RecoveryFork = "other"
-			r[0].Local.Databases[0].RecoveryFork, r[1].Local.Databases[0].RecoveryFork = "new", "new"
-			r[3].Local = r[2].Local
-		}, want: "ag1-1"},
-		"the witness has the newest configuration": {change: func(r []ag.Replica) {
-			r[2].Mode, r[2].Local.Databases, r[2].Local.Sequence = ag.ModeConfigurationOnly, nil, 8
-		}, want: "ag1-1"},
+		"one was primary, and shows its slowest secondary": {
+			change: func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" },
+			want:   "ag1-0",
+		},
+		"two of them were forced away from a third": {
+			change: func(r []ag.Replica) {
+				r[2].Local.Databases[0].RecoveryFork = "other"
+				r[0].Local.Databases[0].RecoveryFork, r[1].Local.Databases[0].RecoveryFork = "new", "new"
+				r[3].Local = r[2].Local
+			},
+			want: "ag1-1",
+		},
+		"the witness has the newest configuration": {
+			change: func(r []ag.Replica) {
+				r[2].Mode, r[2].Local.Databases, r[2].Local.Sequence = ag.ModeConfigurationOnly, nil, 8
+			},
+			want: "ag1-1",
+		},
 	} {
 		var snap ag.Snapshot
 		p := ag.Policy{Group: "ag1", External: true}
 		for i, position := range []string{"100", "300", "200", "", ""} {
-			r := ag.Replica{Name: "ag1-" + string(rune('0'+i)), Mode: ag.ModeSynchronous, Local: ag.Local{Reach: ag.ReachTimeout}}
+			r := ag.Replica{
+				Name:  "ag1-" + string(rune('0'+i)),
+				Mode:  ag.ModeSynchronous,
+				Local: ag.Local{Reach: ag.ReachTimeout},
+			}
 			if position != "" {
-				r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7, Databases: []ag.Database{{Name: "app", HardenedLSN: position}}}
+				r.Local = ag.Local{
+					Reach:     ag.ReachOK,
+					Role:      ag.RoleResolving,
+					Sequence:  7,
+					Databases: []ag.Database{{Name: "app", HardenedLSN: position}},
+				}
 			}
 			snap.Replicas = append(snap.Replicas, r)
 			p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: r.Name, Mode: r.Mode})

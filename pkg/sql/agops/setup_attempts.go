@@ -35,7 +35,10 @@ func wanted(tried []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupSt
 		if strings.HasPrefix(t.Step, listedPrefix) {
 			continue // the plan adds those that it needs
 		}
-		if now.Sub(t.LastAttemptAt) < remembered(t) || slices.ContainsFunc(steps, func(s SetupStep) bool { return s.String() == strings.TrimPrefix(t.Step, refusedPrefix) }) {
+		if now.Sub(t.LastAttemptAt) < remembered(t) ||
+			slices.ContainsFunc(steps, func(s SetupStep) bool {
+				return s.String() == strings.TrimPrefix(t.Step, refusedPrefix)
+			}) {
 			kept = append(kept, t)
 		}
 	}
@@ -65,8 +68,11 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 		}
 		delay := pauseAfter(t.Attempts)
 		if t.Attempts >= maxAttempts && !initialized {
-			return false, ag.Block{Reason: reasonBootstrapUsedUp, Replica: step.replica,
-				Message: fmt.Sprintf("%s failed %d times, last with: %s", step, t.Attempts, lastTold(step, t))}
+			return false, ag.Block{
+				Reason:  reasonBootstrapUsedUp,
+				Replica: step.replica,
+				Message: fmt.Sprintf("%s failed %d times, last with: %s", step, t.Attempts, lastTold(step, t)),
+			}
 		}
 		reason, message := ag.PersonNeeded(t.LastError)
 		switch {
@@ -84,12 +90,22 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 		case t.UnderWay():
 			return false, ag.Block{Message: step.String() + ": " + t.LastError}
 		case t.Attempts >= maxAttempts:
-			return false, ag.Block{Reason: reasonAttemptsUsedUp, Replica: step.replica,
-				Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s", step, t.Attempts, lastTold(step, t), humanize.Age((delay - elapsed).Round(time.Minute)))}
+			return false, ag.Block{
+				Reason:  reasonAttemptsUsedUp,
+				Replica: step.replica,
+				Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
+					step, t.Attempts, lastTold(step, t), humanize.Age((delay - elapsed).Round(time.Minute))),
+			}
 		case t.Attempts == 0:
-			return false, ag.Block{Message: fmt.Sprintf("%s: %s; tried again in %s", step, lastTold(step, t), humanize.Duration(delay-elapsed))}
+			return false, ag.Block{
+				Message: fmt.Sprintf("%s: %s; tried again in %s",
+					step, lastTold(step, t), humanize.Duration(delay-elapsed)),
+			}
 		default:
-			return false, ag.Block{Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s", step, t.Attempts, lastTold(step, t), humanize.Duration(delay-elapsed))}
+			return false, ag.Block{
+				Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s",
+					step, t.Attempts, lastTold(step, t), humanize.Duration(delay-elapsed)),
+			}
 		}
 	}
 	return true, ag.Block{}
@@ -141,7 +157,11 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 			m.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
 		case e == nil:
 			m.Setup = append(m.Setup[:i], m.Setup[i+1:]...)
-		case e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson || e.NotReadyYet() || e.Has(msgLeaseExpired):
+		case e.Kind == ag.ErrUnreachable ||
+			e.Kind == ag.ErrConflict ||
+			e.Kind == ag.ErrPerson ||
+			e.NotReadyYet() ||
+			e.Has(msgLeaseExpired):
 			// Nothing was sent, or the server or a person is not ready: no attempt has failed.
 			m.Setup[i].Attempts = max(m.Setup[i].Attempts-1, 0)
 			m.Setup[i].LastError = e.Error()

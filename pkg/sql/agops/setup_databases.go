@@ -17,7 +17,15 @@ import (
 
 // planDatabases brings the declared databases into the group, and the copies of all that are in it to
 // the others. Names are those that the server uses: see spell.
-func planDatabases(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, primary *ag.Replica, stalled []string, now time.Time) {
+func planDatabases(
+	d *draftPlan,
+	p ag.Policy,
+	m ag.Memory,
+	snap ag.Snapshot,
+	primary *ag.Replica,
+	stalled []string,
+	now time.Time,
+) {
 	names := slices.Clone(p.Databases)
 	for _, x := range objectsync.Undeclared(p, primary) {
 		if objectsync.JoinsUndeclared(p, x) && !slices.Contains(primary.Manager.Removed, x.Name) {
@@ -42,7 +50,11 @@ func planDatabases(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, pri
 		for i := range snap.Replicas {
 			r := &snap.Replicas[i]
 			way := SetupStep{kind: stepMakeWay, replica: r.Name, database: name}
-			if r.Name != primary.Name && !removed && free(r) && !(grouped && awaitsMaster(p, r, name)) && (inTheWay(r, name, grouped) || underWay(m, way)) {
+			if r.Name != primary.Name &&
+				!removed &&
+				free(r) &&
+				!(grouped && awaitsMaster(p, r, name)) &&
+				(inTheWay(r, name, grouped) || underWay(m, way)) {
 				d.steps = append(d.steps, way)
 				ways++
 			}
@@ -66,8 +78,9 @@ func planDatabases(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, pri
 	}
 }
 
-// objectWithin is how long a name that was added to spec.databases waits for a SQLServerDatabase of the same manifest, which may
-// want to run init scripts, restore or import. listedPrefix marks the entry of the memory that has the start of that wait.
+// objectWithin is how long a name that was added to spec.databases waits for a SQLServerDatabase of the
+// same manifest, which may want to run init scripts, restore or import. listedPrefix marks the entry of
+// the memory that has the start of that wait.
 const (
 	objectWithin = 5 * time.Second
 	listedPrefix = "listed: "
@@ -86,8 +99,8 @@ func justListed(d *draftPlan, m ag.Memory, join SetupStep, now time.Time) bool {
 	return now.Sub(entry.LastAttemptAt).Abs() < objectWithin
 }
 
-// firstJoinWithin is how long a new database waits for the first replica, which may need two minutes to dial the primary
-// again. Then its application gets it without: it can join later.
+// firstJoinWithin is how long a new database waits for the first replica, which may need two minutes to dial the
+// primary again. Then its application gets it without: it can join later.
 const firstJoinWithin = 3 * time.Minute
 
 // aloneFor is how long ago the primary was made one.
@@ -128,13 +141,18 @@ func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string
 		}
 
 		// The primary may list a dropped copy as joined, also after a reseed whose seeding never starts.
-		joined := slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == name && x.Joined })
+		joined := slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
+			return x.Name == name && x.Joined
+		})
 		overdue := slices.Contains(stalled, r.Name) && repair.CopyDropped(r, name)
 		switch {
 		case joined && !overdue:
 		case !r.Remote.Seeding && d.awaitsCertificate(r):
 		case starved(snap, primary, r) == name && (r.Remote.Seeding || !r.Rebuilding()),
-			!r.Rebuilding() && starved(snap, primary, r) == "" && ((slices.Contains(r.Remote.SeedingFailed, name) && !r.Remote.Seeding) || slices.Contains(stalled, r.Name)):
+			!r.Rebuilding() &&
+				starved(snap, primary, r) == "" &&
+				((slices.Contains(r.Remote.SeedingFailed, name) && !r.Remote.Seeding) ||
+					slices.Contains(stalled, r.Name)):
 			d.steps = append(d.steps, SetupStep{kind: stepSeed, replica: r.Name, database: name})
 		default:
 			if !slices.Contains(d.report.Seeding, r.Name) {
@@ -148,14 +166,20 @@ func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string
 // free: nothing is being copied to this secondary. Only then may a task make way there, or be asked how it has
 // ended: that tells whether the database has to be copied again.
 func free(r *ag.Replica) bool {
-	return r.Local.Role == ag.RoleSecondary && r.Remote != nil && r.Remote.Connected && !r.Remote.Seeding && !r.Rebuilding()
+	return r.Local.Role == ag.RoleSecondary &&
+		r.Remote != nil &&
+		r.Remote.Connected &&
+		!r.Remote.Seeding &&
+		!r.Rebuilding()
 }
 
 // inTheWay: a secondary has a database of that name that is not the group's. One that is RESTORING
 // can only be joined to a database that is grouped.
 func inTheWay(r *ag.Replica, name string, grouped bool) bool {
 	return slices.ContainsFunc(r.Local.UserDatabases, func(x ag.UserDatabase) bool {
-		return x.Name == name && !x.Grouped && (x.State == ag.DatabaseOnline || (x.State == ag.DatabaseRestoring && grouped))
+		return x.Name == name &&
+			!x.Grouped &&
+			(x.State == ag.DatabaseOnline || (x.State == ag.DatabaseRestoring && grouped))
 	})
 }
 
@@ -193,7 +217,9 @@ func (s *Setup) spell(ctx context.Context, r *Report) {
 		}
 		for j := range r.Snapshot.Replicas {
 			l := &r.Snapshot.Replicas[j].Local
-			alike := slices.IndexFunc(l.UserDatabases, func(x ag.UserDatabase) bool { return strings.EqualFold(x.Name, name) })
+			alike := slices.IndexFunc(l.UserDatabases, func(x ag.UserDatabase) bool {
+				return strings.EqualFold(x.Name, name)
+			})
 			if alike < 0 || l.Role != ag.RoleSecondary || databaseOf(&r.Snapshot.Replicas[j], name) >= 0 {
 				continue
 			}
@@ -205,8 +231,8 @@ func (s *Setup) spell(ctx context.Context, r *Report) {
 	}
 }
 
-// KeptFrom tells which replica a copy of a database of the group does not come to, and why. The reason is empty when that
-// passes without a person.
+// KeptFrom tells which replica a copy of a database of the group does not come to, and why. The reason is empty when
+// that passes without a person.
 func KeptFrom(m ag.Memory, database string) (replica, reason, why string) {
 	for _, t := range m.Setup {
 		name, ok := strings.CutPrefix(t.Step, string(stepMakeWay)+" "+database+" ")
@@ -249,22 +275,33 @@ func (s *Setup) createDatabase(ctx context.Context, r *Report, step SetupStep) (
 	result := SetupResult{}
 	_, err := s.databaseTask(ctx, r, step, ag.DatabaseTask{Group: r.Policy.Group, Name: step.database, Outside: true})
 	if err == nil {
-		result.Events = told(eventDatabase, "database %s is on %s only: it joins group %s when another replica has joined", step.database, step.replica, r.Policy.Group)
+		result.Events = told(eventDatabase,
+			"database %s is on %s only: it joins group %s when another replica has joined",
+			step.database, step.replica, r.Policy.Group)
 	}
 	return result, err
 }
 
-func (s *Setup) databaseTask(ctx context.Context, r *Report, step SetupStep, t ag.DatabaseTask) (backup string, err error) {
+func (s *Setup) databaseTask(
+	ctx context.Context,
+	r *Report,
+	step SetupStep,
+	t ag.DatabaseTask,
+) (backup string, err error) {
 	seen := r.Snapshot.Find(step.replica)
 	if s.Tasks == nil || oldManagers(r.Snapshot) {
 		ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
 		defer cancel()
 		j := Joining{
-			Namespace: r.Key.Namespace, Resource: r.Key.Name, Replica: step.replica,
+			Namespace: r.Key.Namespace,
+			Resource:  r.Key.Name,
+			Replica:   step.replica,
 			Dial: func(ctx context.Context) (mssql.Conn, error) {
 				return s.Servers.Connect(ctx, r.Key, step.replica, seen.Pod)
 			},
-			Clock: s.Clock, Task: t, Say: func(string, int) {},
+			Clock: s.Clock,
+			Task:  t,
+			Say:   func(string, int) {},
 		}
 		if t.Copy {
 			return "", j.makeWay(ctx)
@@ -272,7 +309,13 @@ func (s *Setup) databaseTask(ctx context.Context, r *Report, step SetupStep, t a
 		return j.add(ctx, false)
 	}
 	answer, err := s.task(ctx, r, seen, databasePatience,
-		ag.Task{ID: taskID(r, step), Kind: ag.TaskDatabase, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch, Database: &t})
+		ag.Task{
+			ID:       taskID(r, step),
+			Kind:     ag.TaskDatabase,
+			AGUID:    r.Policy.UID,
+			Epoch:    r.Authority.Epoch,
+			Database: &t,
+		})
 	// A manager that has not answered in this pass is assumed to continue the task that it had started.
 	if err != nil && (answer.State == ag.TaskRunning || (answer.State == "" && underWay(r.Memory, step))) {
 		err = &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + err.Error()}
@@ -284,8 +327,9 @@ func (s *Setup) databaseTask(ctx context.Context, r *Report, step SetupStep, t a
 // server has given up seeding, and is told to begin again.
 func (s *Setup) makeWay(ctx context.Context, r *Report, step SetupStep) error {
 	if n := r.Authority.Notes; n != nil && slices.Contains(n.MayHoldMore, step.replica) {
-		return ag.NeedPerson(ag.ReasonCopyInTheWay, "database %s is outside the group here, and may have commits that a forced failover lost. "+
-			"Save what you need from it, then run: %s", step.database, r.Policy.Commands().Reinit(step.replica))
+		return ag.NeedPerson(ag.ReasonCopyInTheWay,
+			"database %s is outside the group here, and may have commits that a forced failover lost. "+
+				"Save what you need from it, then run: %s", step.database, r.Policy.Commands().Reinit(step.replica))
 	}
 	_, err := s.databaseTask(ctx, r, step, ag.DatabaseTask{Group: r.Policy.Group, Name: step.database, Copy: true})
 	if has(err, msgLogTaken) { // the copy was dropped
@@ -295,7 +339,8 @@ func (s *Setup) makeWay(ctx context.Context, r *Report, step SetupStep) error {
 		return s.reseedOutdated(ctx, r, step)
 	}
 	seen := r.Snapshot.Find(step.replica)
-	if i := databaseOf(seen, step.database); err != nil || (i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring)) {
+	if i := databaseOf(seen, step.database); err != nil ||
+		(i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring)) {
 		return err
 	}
 	return s.copyAfter(ctx, r, step)
@@ -313,7 +358,8 @@ func (s *Setup) copyAfter(ctx context.Context, r *Report, step SetupStep) error 
 
 // seedAgain starts a seeding that was refused, has failed or does not go on: the group needs
 // the right to create databases on the target first. A replica that was made by release 0.1.0
-// as the first primary never got it. For a seeding that fills the log, the right is withdrawn instead, so the same steps end it.
+// as the first primary never got it. For a seeding that fills the log, the right is withdrawn instead, so
+// the same steps end it.
 func (s *Setup) seedAgain(ctx context.Context, r *Report, step SetupStep) error {
 	seen := r.Snapshot.Find(step.replica)
 	var err error
@@ -346,7 +392,8 @@ const (
 
 func keep(m *ag.Memory, step SetupStep, backup string, now time.Time) {
 	m.Setup = append(m.Setup, ag.SetupStep{
-		Step:          keptPrefix + backup + " on " + step.replica + " until there is a newer full backup of database " + step.database,
+		Step: keptPrefix + backup + " on " + step.replica +
+			" until there is a newer full backup of database " + step.database,
 		LastAttemptAt: now,
 	})
 }

@@ -23,14 +23,20 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				s := &Setup{Clock: clock.RealClock{}, Tasks: tasksFunc(func(_ string, task ag.Task) ag.TaskAnswer {
-					if task.Kind == ag.TaskDatabase {
-						return ended
-					}
-					return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting"}
-				})}
+				s := &Setup{
+					Clock: clock.RealClock{},
+					Tasks: tasksFunc(func(_ string, task ag.Task) ag.TaskAnswer {
+						if task.Kind == ag.TaskDatabase {
+							return ended
+						}
+						return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting"}
+					}),
+				}
 				r := &Report{Policy: ag.Policy{Group: "ag1"}}
-				r.Snapshot.Replicas = []ag.Replica{{Name: "ag1-1", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel}}}
+				r.Snapshot.Replicas = []ag.Replica{{
+					Name:    "ag1-1",
+					Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+				}}
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
 				m := ag.Memory{Setup: count(nil, step, now)}
@@ -65,7 +71,12 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 		want    bool
 	}{
 		{name: "the second question is lost", before: "", answers: 1, want: true},
-		{name: "the first one is lost, of a task that was begun before", before: advice.UnderWay + "copying", answers: 0, want: true},
+		{
+			name:    "the first one is lost, of a task that was begun before",
+			before:  advice.UnderWay + "copying",
+			answers: 0,
+			want:    true,
+		},
 		{name: "the manager was never reached", before: "", answers: 0, want: false},
 		{name: "nor when it was asked before", before: "connection refused", answers: 0, want: false},
 	} {
@@ -74,7 +85,10 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &Setup{Clock: clock.RealClock{}, Tasks: &lost{tt.answers}}
 				r := &Report{Policy: ag.Policy{Group: "ag1"}}
-				r.Snapshot.Replicas = []ag.Replica{{Name: "ag1-1", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel}}}
+				r.Snapshot.Replicas = []ag.Replica{{
+					Name:    "ag1-1",
+					Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+				}}
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
 				r.Memory.Setup = count([]ag.SetupStep{{Step: step.String(), LastError: tt.before}}, step, now)

@@ -37,8 +37,11 @@ func (s *Setup) recreateEndpoint(ctx context.Context, r *Report, step SetupStep)
 	if err != nil {
 		return SetupResult{}, err
 	}
-	told := []ag.Event{{Type: ag.EventWarning, Reason: ag.EventRecoveryStep,
-		Message: "recreated the mirroring endpoint of " + step.replica + ", which was dropped"}}
+	told := []ag.Event{{
+		Type:    ag.EventWarning,
+		Reason:  ag.EventRecoveryStep,
+		Message: "recreated the mirroring endpoint of " + step.replica + ", which was dropped",
+	}}
 	return SetupResult{Events: told}, s.exchangeTrust(ctx, &after)
 }
 

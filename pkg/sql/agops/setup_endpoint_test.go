@@ -15,7 +15,9 @@ func TestADroppedEndpointIsPlannedWithoutAPrimaryButNotInAPause(t *testing.T) {
 		{Name: "b", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Endpoint: ag.EndpointMissing}},
 	}}
 	for paused, want := range map[bool]string{false: "recreate the endpoint of b", true: ""} {
-		plan := (&agops.Setup{}).Plan(ag.Policy{Paused: paused}, ag.Memory{Initialized: true}, snap, ag.Authority{}, nil, time.Unix(1e9, 0))
+		plan := (&agops.Setup{}).Plan(
+			ag.Policy{Paused: paused}, ag.Memory{Initialized: true}, snap, ag.Authority{}, nil, time.Unix(1e9, 0),
+		)
 		if plan.Report.Step != want {
 			t.Errorf("paused %v: got %q, want %q", paused, plan.Report.Step, want)
 		}

@@ -25,9 +25,15 @@ func (m slowManagers) Task(ctx context.Context, _ ag.Key, replica string, _ ag.P
 	case slices.Contains(m.slow, replica):
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the connection to the primary"}, nil
 	case t.Database != nil:
-		m.w.server(replica).databases[t.Database.Name] = &database{full: true, chain: true, grouped: !t.Database.Outside}
+		m.w.server(replica).databases[t.Database.Name] = &database{
+			full:    true,
+			chain:   true,
+			grouped: !t.Database.Outside,
+		}
 	case t.Member != nil:
-		if err := agops.MakeMember(ctx, conn{m.w.server(replica)}, clock.RealClock{}, *t.Member, m.w.policy.Timing.Q, "", func(string) {}); err != nil {
+		if err := agops.MakeMember(
+			ctx, conn{m.w.server(replica)}, clock.RealClock{}, *t.Member, m.w.policy.Timing.Q, "", func(string) {},
+		); err != nil {
 			return ag.TaskAnswer{}, err
 		}
 	}
@@ -46,9 +52,17 @@ func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 				w := newWorld(3, "app")
 				w.level = ag.LevelTasks
 				e := agops.NewEngine(agops.Options{
-					Observer: w, Store: w, Clock: w.clock, Identity: "controller/test",
+					Observer: w,
+					Store:    w,
+					Clock:    w.clock,
+					Identity: "controller/test",
 					Executor: agops.SQLExecutor{Servers: w, Managers: w, Kube: w, Clock: w.clock},
-					Setup:    &agops.Setup{Servers: w, Tasks: slowManagers{w: w, slow: slow}, Clock: clock.RealClock{}, Random: func([]byte) error { return nil }},
+					Setup: &agops.Setup{
+						Servers: w,
+						Tasks:   slowManagers{w: w, slow: slow},
+						Clock:   clock.RealClock{},
+						Random:  func([]byte) error { return nil },
+					},
 				})
 				began := w.clock.Now()
 				long := 0
@@ -64,8 +78,10 @@ func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 					w.clock.Step(max(time.Since(pass)+r.Next, 6*time.Second)) // the slow one is due in every pass
 				}
 				joins := len(slow) == 1
-				if role := w.server("ag1-2").role; (role == ag.RoleSecondary) != joins || slices.Contains(w.primary().group(), "app") != joins {
-					t.Errorf("ag1-2 is %s, and the group has %q\n%s", role, w.primary().group(), strings.Join(w.log, "\n"))
+				if role := w.server("ag1-2").role; (role == ag.RoleSecondary) != joins ||
+					slices.Contains(w.primary().group(), "app") != joins {
+					t.Errorf("ag1-2 is %s, and the group has %q\n%s",
+						role, w.primary().group(), strings.Join(w.log, "\n"))
 				}
 				if w.primary().databases["app"] == nil {
 					t.Error("the application has no database")

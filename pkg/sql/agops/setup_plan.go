@@ -47,7 +47,9 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 		// The record says that the group was made; only the status has forgotten it.
 		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
 	case len(primaries) > 1:
-		d.block(reasonNoPrimary, "", "%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline", names(primaries), p.Group)
+		d.block(reasonNoPrimary, "",
+			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
+			names(primaries), p.Group)
 	case auth.Exists && createdLongAgo(m, auth, members[0].Name, now):
 		// The first primary restarted before anybody saw it PRIMARY: it is the last
 		// primary by the record, and the decision promotes it again.
@@ -63,10 +65,15 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 				newest = snap.Find(sides[0][0])
 				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
 			}
-			d.block(reasonNoPrimary, newest.Name, "group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; it is adopted when all answer, but %s. "+
-				"If it cannot come back, make sure that it is stopped and promote %s, %s: what only the missing one has acknowledged is lost. "+
-				"If that one was forced to primary, the commits that were given up then return. "+
-				"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all that %s lacks and replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
+			d.block(reasonNoPrimary, newest.Name,
+				"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
+					"it is adopted when all answer, but %s. "+
+					"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
+					"what only the missing one has acknowledged is lost. "+
+					"If that one was forced to primary, the commits that were given up then return. "+
+					"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
+					"that %s lacks and "+
+					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
 				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverByHand(p.Group))
 			return
 		}
@@ -160,7 +167,8 @@ func planCreation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority
 	}
 	run, ok := runOf(first)
 	if !ok {
-		d.wait("the instance manager of %s does not answer: %s", first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
+		d.wait("the instance manager of %s does not answer: %s",
+			first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
 		return
 	}
 	if !auth.Exists || !auth.Holder.Same(run) || !creating(auth) {
@@ -182,7 +190,9 @@ func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 	case l.Reach != ag.ReachOK:
 		d.wait("%s does not answer yet (%s)", r.Name, orNoAnswer(l.Reach))
 	case !strings.EqualFold(l.ServerName, r.Name):
-		d.block(reasonNameMismatch, r.Name, "the server of %s calls itself %q, and a group lists servers by their own name. %s", r.Name, l.ServerName, renameAdvice(p, r))
+		d.block(reasonNameMismatch, r.Name,
+			"the server of %s calls itself %q, and a group lists servers by their own name. %s",
+			r.Name, l.ServerName, renameAdvice(p, r))
 	case !l.HADR:
 		d.block(reasonNotStarted, r.Name, "Always On is not enabled on %s", r.Name)
 	default:
@@ -196,7 +206,8 @@ func renameAdvice(p ag.Policy, r *ag.Replica) string {
 	if r.Local.Role == ag.RoleNone {
 		return "Its instance manager renames it. If that does not happen, the log says why: " + p.Commands().Logs()
 	}
-	return "Its volume belongs to another replica. Restore the pod's own volume, or rebuild it: " + p.Commands().Reinit(r.Name)
+	return "Its volume belongs to another replica. Restore the pod's own volume, or rebuild it: " +
+		p.Commands().Reinit(r.Name)
 }
 
 func orNoAnswer(r ag.Reach) string {
@@ -216,10 +227,18 @@ func runOf(r *ag.Replica) (ag.Run, bool) {
 func firstGrant(p ag.Policy, snap ag.Snapshot, auth ag.Authority, run ag.Run) ag.Authority {
 	epoch, rule := aboveAll(snap, auth)
 	return ag.Authority{
-		Exists: true, AGUID: p.UID, Holder: run, Epoch: epoch,
-		Operation: &ag.Operation{ID: p.UID + "/create", Kind: ag.OperationBootstrap, Phase: ag.PhaseCreating, Target: run.Replica},
-		Rule:      ag.CommitRule{Number: rule, Set: []ag.Member{member(snap, run.Replica)}},
-		Notes:     &ag.Notes{Term: ag.Term{Epoch: epoch}},
+		Exists: true,
+		AGUID:  p.UID,
+		Holder: run,
+		Epoch:  epoch,
+		Operation: &ag.Operation{
+			ID:     p.UID + "/create",
+			Kind:   ag.OperationBootstrap,
+			Phase:  ag.PhaseCreating,
+			Target: run.Replica,
+		},
+		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{member(snap, run.Replica)}},
+		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
 }
 
@@ -246,7 +265,9 @@ func member(snap ag.Snapshot, replica string) ag.Member {
 func planConfirmation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica) {
 	switch {
 	case p.External != primary.Local.External:
-		d.block(reasonNotInitialized, primary.Name, "group %s exists on %s with another cluster type than the spec's: it cannot be changed", p.Group, primary.Name)
+		d.block(reasonNotInitialized, primary.Name,
+			"group %s exists on %s with another cluster type than the spec's: it cannot be changed",
+			p.Group, primary.Name)
 	case auth.Exists && creating(auth):
 		next := finished(auth, primary.Name, primary.Local.GroupID)
 		d.steps = append(d.steps, SetupStep{kind: stepConfirm, replica: primary.Name, next: &next})
@@ -255,7 +276,8 @@ func planConfirmation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Autho
 	default:
 		run, ok := runOf(primary)
 		if !ok {
-			d.wait("the instance manager of %s does not answer: %s", primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
+			d.wait("the instance manager of %s does not answer: %s",
+				primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
 			return
 		}
 		next := adopted(p, snap, auth, primary, run)
@@ -277,9 +299,16 @@ func finished(auth ag.Authority, primary, groupID string) ag.Authority {
 func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica, run ag.Run) ag.Authority {
 	epoch, rule := aboveAll(snap, auth)
 	next := ag.Authority{
-		Exists: true, AGUID: p.UID, Holder: run, Epoch: epoch, Rule: ag.CommitRule{Number: rule},
-		LastPrimary: primary.Name, GroupID: primary.Local.GroupID, NoWriteLease: !primary.Local.LeaseEnabled,
-		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}}, // in place of those of an earlier resource, whose epoch may be the same
+		Exists:       true,
+		AGUID:        p.UID,
+		Holder:       run,
+		Epoch:        epoch,
+		Rule:         ag.CommitRule{Number: rule},
+		LastPrimary:  primary.Name,
+		GroupID:      primary.Local.GroupID,
+		NoWriteLease: !primary.Local.LeaseEnabled,
+		// in place of those of an earlier resource, whose epoch may be the same
+		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
 	for _, r := range p.Replicas {
 		if r.Name != primary.Name && r.Mode != ag.ModeConfigurationOnly {
@@ -306,7 +335,15 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 
 // planMembers plans what is missing of members and databases. It acts only beside an
 // undisputed primary that holds the record, and never while an operation runs.
-func planMembers(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authority, stalled []string, now time.Time) {
+func planMembers(
+	d *draftPlan,
+	p ag.Policy,
+	m ag.Memory,
+	snap ag.Snapshot,
+	auth ag.Authority,
+	stalled []string,
+	now time.Time,
+) {
 	primary := undisputed(snap, auth)
 	if primary == nil {
 		d.wait("there is no undisputed primary now")
@@ -324,7 +361,10 @@ func planMembers(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth 
 	planPrimary(d, p, snap, primary)
 	planRedial(d, m, snap, primary, now)
 	planDatabases(d, p, m, snap, primary, stalled, now)
-	if !p.External && p.K >= 0 && primary.Local.RequiredToCommit != p.K && synchronized(snap, primary.Name) >= int(p.K) {
+	if !p.External &&
+		p.K >= 0 &&
+		primary.Local.RequiredToCommit != p.K &&
+		synchronized(snap, primary.Name) >= int(p.K) {
 		d.steps = append(d.steps, SetupStep{kind: stepCommitRule, replica: primary.Name, k: p.K})
 	}
 }
@@ -373,12 +413,17 @@ func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, 
 	case configured == nil && r.Local.Endpoint == ag.EndpointMissing:
 		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
 	case configured == nil && r.Local.Role != ag.RoleNone && r.Local.GroupID != primary.Local.GroupID:
-		d.block(reasonNotInitialized, r.Name, "%s holds a replica of another group with this name (group id %s): drop it there when nothing in it is needed", r.Name, r.Local.GroupID)
+		d.block(reasonNotInitialized, r.Name,
+			"%s holds a replica of another group with this name (group id %s): "+
+				"drop it there when nothing in it is needed", r.Name, r.Local.GroupID)
 	case configured == nil:
 		d.steps = append(d.steps, SetupStep{kind: stepAddReplica, replica: r.Name, mode: joinsAs(p, primary, r)})
-	case configured.Mode != r.Mode && (configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
-		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)", r.Name, configured.Mode, r.Mode)
-	case configured.Mode == ag.ModeSynchronous && (r.Mode == ag.ModeAsynchronous || (lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r))):
+	case configured.Mode != r.Mode &&
+		(configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
+		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)",
+			r.Name, configured.Mode, r.Mode)
+	case configured.Mode == ag.ModeSynchronous &&
+		(r.Mode == ag.ModeAsynchronous || (lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r))):
 		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: ag.ModeAsynchronous})
 	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
 		if !serverReady(d, p, r) {
@@ -420,7 +465,10 @@ func joinsAs(p ag.Policy, primary, r *ag.Replica) ag.Mode {
 // lostCopies tells whether the replica has lost its volume, and the others can meet
 // the policy without it. In a group of two, the remaining replica has no quorum.
 func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) bool {
-	if !p.External || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks || !withoutCopies(snap, auth, primary, r) {
+	if !p.External ||
+		len(primary.Local.Databases) == 0 ||
+		primary.Manager.Level < ag.LevelTasks ||
+		!withoutCopies(snap, auth, primary, r) {
 		return false
 	}
 	stay := 0
@@ -436,10 +484,12 @@ func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag
 // canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
 // Else r joins as it is: several that have lost their volumes would wait for one another.
 func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
-	return hasMajority(snap, primary, r.Name) && ((!p.Required && p.K < 0) || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
+	return hasMajority(snap, primary, r.Name) &&
+		((!p.Required && p.K < 0) || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
 }
 
-// hasMajority reports whether the primary and the connected voters, without one of them, can commit a change of the configuration.
+// hasMajority reports whether the primary and the connected voters, without one of them, can commit a
+// change of the configuration.
 func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
 	voters := 1
 	votes := 1
@@ -484,7 +534,10 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 	}
 	inStep := 0
 	for _, m := range auth.Rule.Set {
-		if other := snap.Find(m.Replica); m.Replica != r.Name && m.Replica != primary.Name && other != nil && countsForCommits(primary, other) {
+		if other := snap.Find(m.Replica); m.Replica != r.Name &&
+			m.Replica != primary.Name &&
+			other != nil &&
+			countsForCommits(primary, other) {
 			inStep++
 		}
 	}
@@ -500,7 +553,8 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 
 // countsForCommits: every copy there is SYNCHRONIZED. In a group without databases, a connection is enough.
 func countsForCommits(primary, r *ag.Replica) bool {
-	empty := len(primary.Local.Databases) == 0 && !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
+	empty := len(primary.Local.Databases) == 0 &&
+		!slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
 	return inStepWithPrimary(r) || (empty && r.Remote != nil && r.Remote.Connected)
 }
 

@@ -44,7 +44,9 @@ func unfinished(tried []ag.SetupStep, step SetupStep) bool {
 
 func (s *Setup) redial(ctx context.Context, r *Report, step SetupStep) error {
 	x := SQLExecutor{Servers: s.Servers, Clock: s.Clock}
-	if e := x.restartEndpoints(ctx, Pass{Key: r.Key, Snapshot: r.Snapshot}, ag.RestartEndpoints{Replicas: []string{step.replica}}); e != nil {
+	if e := x.restartEndpoints(ctx, Pass{Key: r.Key, Snapshot: r.Snapshot}, ag.RestartEndpoints{
+		Replicas: []string{step.replica},
+	}); e != nil {
 		return e
 	}
 	return nil

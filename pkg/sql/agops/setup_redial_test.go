@@ -15,30 +15,55 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 			step := SetupStep{kind: stepRedial, replica: "a"}
 			at := now.Add(-ago)
 			m.Setup = count(m.Setup, step, at)
-			m.Setup = wanted((&Setup{}).Record(*m, step, SetupResult{}, nil, at).Setup, []SetupStep{{kind: stepJoin, replica: "c"}}, now)
+			m.Setup = wanted(
+				(&Setup{}).Record(*m, step, SetupResult{}, nil, at).Setup,
+				[]SetupStep{{kind: stepJoin, replica: "c"}},
+				now,
+			)
 		}
 	}
 	for name, tt := range map[string]struct {
 		change func([]ag.Replica, *ag.Memory)
 		want   int
 	}{
-		"the databases are closed":  {change: func([]ag.Replica, *ag.Memory) {}, want: 1},
-		"clients write":             {change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.RequiredToCommit = 1 }, want: 0},
-		"a seeding runs":            {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true }, want: 0},
-		"a copy reverts":            {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Local.Databases = []ag.Database{{Sync: ag.SyncReverting}} }, want: 0},
-		"another one is not known":  {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, want: 0},
-		"commits do not need it":    {change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous }, want: 0},
+		"the databases are closed": {change: func([]ag.Replica, *ag.Memory) {}, want: 1},
+		"clients write": {
+			change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.RequiredToCommit = 1 },
+			want:   0,
+		},
+		"a seeding runs": {
+			change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true },
+			want:   0,
+		},
+		"a copy reverts": {
+			change: func(r []ag.Replica, _ *ag.Memory) {
+				r[1].Local.Databases = []ag.Database{{Sync: ag.SyncReverting}}
+			},
+			want: 0,
+		},
+		"another one is not known": {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, want: 0},
+		"commits do not need it": {
+			change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous },
+			want:   0,
+		},
 		"the join was not tried":    {change: func(_ []ag.Replica, m *ag.Memory) { m.Setup = nil }, want: 0},
 		"restarted a minute ago":    {change: restarted(time.Minute), want: 0},
 		"restarted two minutes ago": {change: restarted(2 * time.Minute), want: 1},
 	} {
 		r := []ag.Replica{
 			{Name: "a", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, RequiredToCommit: 2}},
-			{Name: "b", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary}, Remote: &ag.Remote{Connected: true}},
+			{
+				Name:   "b",
+				Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary},
+				Remote: &ag.Remote{Connected: true},
+			},
 			{Name: "c", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}, Remote: &ag.Remote{}},
 		}
 		for i := range r {
-			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{Server: r[i].Name, Mode: ag.ModeSynchronous})
+			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{
+				Server: r[i].Name,
+				Mode:   ag.ModeSynchronous,
+			})
 		}
 		m := ag.Memory{Setup: []ag.SetupStep{{Step: "join c", LastError: "no connection"}}}
 		tt.change(r, &m)

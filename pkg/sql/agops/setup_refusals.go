@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The attempts at a step decide when it is tried again. Those that fail for want of a connection do not count there, so that
-// a replica joins as soon as the network lets it. For people they do count: in an entry of its own, which delays nothing.
+// The attempts at a step decide when it is tried again. Those that fail for want of a connection do not
+// count there, so that a replica joins as soon as the network lets it. For people they do count: in an
+// entry of its own, which delays nothing.
 const (
 	refusedPrefix = "refused: "
 	// refusalLasts is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.
@@ -50,7 +51,8 @@ func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Ti
 	return tried
 }
 
-// JoinRefusals lists the steps by which secondaries have failed to join, each with its attempts and the server's last error.
+// JoinRefusals lists the steps by which secondaries have failed to join, each with its attempts and the
+// server's last error.
 func JoinRefusals(m ag.Memory) []ag.SetupStep {
 	var refused []ag.SetupStep
 	for _, t := range m.Setup {

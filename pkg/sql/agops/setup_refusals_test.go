@@ -12,17 +12,37 @@ import (
 func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 	t.Parallel()
 	step := SetupStep{kind: stepJoin, replica: "c"}
-	unlinked := &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgNoConfiguration, All: []int32{ag.MsgNoConfiguration}, Message: "cannot download"}
+	unlinked := &ag.Error{
+		Kind:    ag.ErrMsg,
+		Number:  ag.MsgNoConfiguration,
+		All:     []int32{ag.MsgNoConfiguration},
+		Message: "cannot download",
+	}
 	for name, tt := range map[string]struct {
 		err      *ag.Error
 		attempts int32 // after tries in seconds 0, 10, … 60
 		says     string
 		slow     bool
 	}{
-		"an error":                {err: &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no permission"}, attempts: 7, says: "no permission", slow: true},
-		"no connection":           {err: unlinked, attempts: 3, says: "cannot download", slow: false},
-		"the manager waits":       {err: &ag.Error{Kind: ag.ErrUnreachable, Message: advice.NotLinked + unlinked.Error()}, attempts: 3, says: "cannot download", slow: false},
-		"the server is not there": {err: &ag.Error{Kind: ag.ErrUnreachable, Message: "nothing was sent"}, attempts: 0, says: "", slow: false},
+		"an error": {
+			err:      &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no permission"},
+			attempts: 7,
+			says:     "no permission",
+			slow:     true,
+		},
+		"no connection": {err: unlinked, attempts: 3, says: "cannot download", slow: false},
+		"the manager waits": {
+			err:      &ag.Error{Kind: ag.ErrUnreachable, Message: advice.NotLinked + unlinked.Error()},
+			attempts: 3,
+			says:     "cannot download",
+			slow:     false,
+		},
+		"the server is not there": {
+			err:      &ag.Error{Kind: ag.ErrUnreachable, Message: "nothing was sent"},
+			attempts: 0,
+			says:     "",
+			slow:     false,
+		},
 	} {
 		m := ag.Memory{Initialized: true}
 		now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)

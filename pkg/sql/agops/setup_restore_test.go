@@ -14,7 +14,11 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		restoring bool
 		role      ag.Role
 		planned   bool
-	}{{restoring: false, role: ag.RoleNone, planned: true}, {restoring: true, role: ag.RoleNone, planned: false}, {restoring: true, role: ag.RoleSecondary, planned: true}} {
+	}{
+		{restoring: false, role: ag.RoleNone, planned: true},
+		{restoring: true, role: ag.RoleNone, planned: false},
+		{restoring: true, role: ag.RoleSecondary, planned: true},
+	} {
 		var snap ag.Snapshot
 		snap.Replicas = []ag.Replica{{Name: "ag1-0"}}
 		l := &snap.Replicas[0].Local
@@ -23,7 +27,9 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		l.ServerName = "ag1-0"
 		l.HADR = true
 		l.Endpoint = ag.EndpointMissing
-		plan := new(Setup).Plan(ag.Policy{Group: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now())
+		plan := new(Setup).Plan(
+			ag.Policy{Group: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now(),
+		)
 		if (plan.Step != nil) != c.planned {
 			t.Errorf("%+v: got the step %v", c, plan.Step)
 		}
@@ -43,14 +49,25 @@ func TestRestoredDatabasesJoinWithoutADeclaration(t *testing.T) {
 
 func TestANewNameInTheSpecWaitsForAnObjectOfTheSameManifest(t *testing.T) {
 	t.Parallel()
-	primary := ag.Replica{Name: "ag1-0", Pod: ag.Pod{Exists: true, UID: "p"}, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}
+	primary := ag.Replica{
+		Name:  "ag1-0",
+		Pod:   ag.Pod{Exists: true, UID: "p"},
+		Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary},
+	}
 	run := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
 	for generation, want := range map[int64]int64{1: 0, 2: 5} {
 		p := ag.Policy{External: true, Generation: generation, Databases: []string{"both"}}
 		m := ag.Memory{Initialized: true}
 		for second := range want + 1 {
-			plan := new(Setup).Plan(p, m, ag.Snapshot{Replicas: []ag.Replica{primary}}, ag.Authority{Exists: true, Holder: run}, nil, time.Unix(second, 0))
+			plan := new(Setup).Plan(
+				p,
+				m,
+				ag.Snapshot{Replicas: []ag.Replica{primary}},
+				ag.Authority{Exists: true, Holder: run},
+				nil,
+				time.Unix(second, 0),
+			)
 			m = plan.Memory
 			if (plan.Report.Step == "add database both") != (second == want) || plan.Report.Done {
 				t.Errorf("generation %d, after %d s: %+v", generation, second, plan.Report)

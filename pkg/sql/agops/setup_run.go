@@ -65,16 +65,35 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 		result.Events = told(eventGranted, "%s is granted the lease to make group %s", step.replica, r.Policy.Group)
 	case stepConfirm:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{Kind: ag.ChangeBootstrap, To: step.replica, Cause: "the group was made", Epoch: step.next.Epoch, Result: ag.ChangeDone}
+		result.Change = &ag.RoleChange{
+			Kind:   ag.ChangeBootstrap,
+			To:     step.replica,
+			Cause:  "the group was made",
+			Epoch:  step.next.Epoch,
+			Result: ag.ChangeDone,
+		}
 		result.Events = told(eventCreated, "group %s is made, %s is PRIMARY", r.Policy.Group, step.replica)
 	case stepAdopt:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{Kind: ag.ChangeBootstrap, To: step.replica, Cause: "the group was there and is adopted", Epoch: step.next.Epoch, Result: ag.ChangeDone}
-		result.Events = told(eventCreated, "group %s was there and is adopted, %s is PRIMARY", r.Policy.Group, step.replica)
+		result.Change = &ag.RoleChange{
+			Kind:   ag.ChangeBootstrap,
+			To:     step.replica,
+			Cause:  "the group was there and is adopted",
+			Epoch:  step.next.Epoch,
+			Result: ag.ChangeDone,
+		}
+		result.Events = told(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
+			r.Policy.Group, step.replica)
 	case stepInitialized:
 		result.Initialized = true
 		if len(r.Memory.History) == 0 {
-			result.Change = &ag.RoleChange{Kind: ag.ChangeBootstrap, To: step.replica, Cause: "the group is there", Epoch: r.Authority.Epoch, Result: ag.ChangeDone}
+			result.Change = &ag.RoleChange{
+				Kind:   ag.ChangeBootstrap,
+				To:     step.replica,
+				Cause:  "the group is there",
+				Epoch:  r.Authority.Epoch,
+				Result: ag.ChangeDone,
+			}
 		}
 	default:
 	}
@@ -82,7 +101,13 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 }
 
 // with opens a session with one server of the snapshot.
-func (s *Setup) with(ctx context.Context, r *Report, replica string, timeout time.Duration, do func(context.Context, mssql.Conn) error) error {
+func (s *Setup) with(
+	ctx context.Context,
+	r *Report,
+	replica string,
+	timeout time.Duration,
+	do func(context.Context, mssql.Conn) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	seen := r.Snapshot.Find(replica)
@@ -106,7 +131,9 @@ func (s *Setup) primary(r *Report) string {
 }
 
 func (s *Setup) onPrimary(ctx context.Context, r *Report, batch string) error {
-	return s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error { return c.Exec(ctx, batch) })
+	return s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+		return c.Exec(ctx, batch)
+	})
 }
 
 func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (SetupResult, error) {
@@ -134,8 +161,17 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 	own := replicaOf(r.Policy, step.replica)
 	seen := r.Snapshot.Find(step.replica)
 	t := ag.MemberTask{
-		Group: r.Policy.Group, External: r.Policy.External, Create: create, LeaseSeconds: int64(r.Policy.LeaseFor(seen) / time.Second),
-		Replica:   ag.ConfiguredReplica{Server: step.replica, Mode: own.Mode, URL: own.URL, Readable: own.Readable, IntentOnly: own.IntentOnly},
+		Group:        r.Policy.Group,
+		External:     r.Policy.External,
+		Create:       create,
+		LeaseSeconds: int64(r.Policy.LeaseFor(seen) / time.Second),
+		Replica: ag.ConfiguredReplica{
+			Server:     step.replica,
+			Mode:       own.Mode,
+			URL:        own.URL,
+			Readable:   own.Readable,
+			IntentOnly: own.IntentOnly,
+		},
 		Contained: r.Policy.Contained,
 	}
 	if s.Tasks == nil || seen == nil || seen.Manager.Level < ag.LevelTasks {
@@ -153,15 +189,28 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 	if unfinished(r.Memory.Setup, step) {
 		patience = databasePatience
 	}
-	_, err := s.task(ctx, r, seen, patience, ag.Task{ID: taskID(r, step), Kind: ag.TaskMember, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch, Member: &t})
+	_, err := s.task(ctx, r, seen, patience, ag.Task{
+		ID:     taskID(r, step),
+		Kind:   ag.TaskMember,
+		AGUID:  r.Policy.UID,
+		Epoch:  r.Authority.Epoch,
+		Member: &t,
+	})
 	return err
 }
 
 func taskID(r *Report, step SetupStep) string { return fmt.Sprintf("%s/%d", step, r.Authority.Epoch) }
 
 // task asks for a task until it has ended, or until the pass has waited long enough: what is
-// still under way then is no attempt that has failed. When the manager does not answer any more, the answer is its last one.
-func (s *Setup) task(ctx context.Context, r *Report, replica *ag.Replica, patience time.Duration, t ag.Task) (ag.TaskAnswer, error) {
+// still under way then is no attempt that has failed. When the manager does not answer any more, the
+// answer is its last one.
+func (s *Setup) task(
+	ctx context.Context,
+	r *Report,
+	replica *ag.Replica,
+	patience time.Duration,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for last := (ag.TaskAnswer{}); ; {
@@ -174,7 +223,11 @@ func (s *Setup) task(ctx context.Context, r *Report, replica *ag.Replica, patien
 		case answer.State != ag.TaskRunning && answer.Error != nil:
 			return answer, answer.Error
 		case answer.State != ag.TaskRunning:
-			return answer, &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf("the instance manager of %s answered %q and no reason", replica.Name, answer.State)}
+			return answer, &ag.Error{
+				Kind: ag.ErrUnknown,
+				Message: fmt.Sprintf("the instance manager of %s answered %q and no reason",
+					replica.Name, answer.State),
+			}
 		case !sleep(ctx, s.Clock, taskLook):
 			text := answer.Step
 			if answer.Percent > 0 {
@@ -189,7 +242,13 @@ func (s *Setup) task(ctx context.Context, r *Report, replica *ag.Replica, patien
 func replicaOf(p ag.Policy, name string) tsql.Replica {
 	for _, r := range p.Replicas {
 		if r.Name == name {
-			return tsql.Replica{Server: r.Name, URL: r.URL, Mode: r.Mode, Readable: r.Readable, IntentOnly: p.IntentOnly}
+			return tsql.Replica{
+				Server:     r.Name,
+				URL:        r.URL,
+				Mode:       r.Mode,
+				Readable:   r.Readable,
+				IntentOnly: p.IntentOnly,
+			}
 		}
 	}
 	return tsql.Replica{Server: name}
@@ -234,11 +293,18 @@ func (s *Setup) changeMember(ctx context.Context, store Store, r *Report, step S
 // synchronous replicas than commits need, or closes the databases. A manager of 0.1.0 cannot be asked.
 func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
 	primary := r.Snapshot.Find(s.primary(r))
-	if s.Tasks == nil || !r.Policy.External || primary == nil || primary.Manager.Level < ag.LevelTasks || s.Omit.Has("step-aside") {
+	if s.Tasks == nil ||
+		!r.Policy.External ||
+		primary == nil ||
+		primary.Manager.Level < ag.LevelTasks ||
+		s.Omit.Has("step-aside") {
 		return nil
 	}
 	_, err := s.task(ctx, r, primary, leavePatience, ag.Task{
-		ID: taskID(r, step), Kind: ag.TaskStepAside, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch,
+		ID:    taskID(r, step),
+		Kind:  ag.TaskStepAside,
+		AGUID: r.Policy.UID,
+		Epoch: r.Authority.Epoch,
 		Aside: &ag.AsideTask{Replica: step.replica, Leaves: true},
 	})
 	return err
@@ -295,7 +361,8 @@ func (s *Setup) setReadable(ctx context.Context, r *Report, step SetupStep) erro
 }
 
 func (s *Setup) setCommitRule(ctx context.Context, r *Report, step SetupStep) error {
-	return s.onPrimary(ctx, r, tsql.SetCommitRule(tsql.Guard{Group: r.Policy.Group, Roles: []ag.Role{ag.RolePrimary}}, step.k))
+	return s.onPrimary(ctx, r,
+		tsql.SetCommitRule(tsql.Guard{Group: r.Policy.Group, Roles: []ag.Role{ag.RolePrimary}}, step.k))
 }
 
 // certificatePrefix of the servers' own endpoint certificates, and of the logins

@@ -38,8 +38,8 @@ func withReplicas(m ag.Memory, p ag.Policy) ag.Memory {
 	return m
 }
 
-// rememberReplicas saves the replicas that the group has. It reports whether it found some that the policy lacks: the pass
-// has not observed those, and must start again.
+// rememberReplicas saves the replicas that the group has. It reports whether it found some that the policy lacks: the
+// pass has not observed those, and must start again.
 func (e *Engine) rememberReplicas(ctx context.Context, r *Report) (again bool, err error) {
 	m := r.Memory
 	m.Replicas = r.Scaling().Known()
@@ -89,7 +89,9 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 }
 
 func usedUp(m ag.Memory, step SetupStep) bool {
-	return slices.ContainsFunc(m.Setup, func(t ag.SetupStep) bool { return t.Step == step.String() && t.Attempts >= maxAttempts })
+	return slices.ContainsFunc(m.Setup, func(t ag.SetupStep) bool {
+		return t.Step == step.String() && t.Attempts >= maxAttempts
+	})
 }
 
 // RemovalFailure returns the error of the newest step of this replica's removal, or "".
@@ -104,7 +106,8 @@ func RemovalFailure(m ag.Memory, replica string) string {
 	return ""
 }
 
-// planScaling plans for a replica that leaves or is not in the group yet. It reports whether planMember has nothing to add.
+// planScaling plans for a replica that leaves or is not in the group yet. It reports whether planMember
+// has nothing to add.
 func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
 	c := g.Primary.Lists(r.Name)
 	switch {
@@ -114,15 +117,23 @@ func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
 		return false // it enters the commit rule as a new replica does (R16)
 	case g.Policy.Leaves(r.Name):
 		// One that lost its volume joins again while it has a vote: the removal of another can need it for the quorum.
-		return c == nil || c.Mode == ag.ModeAsynchronous || r.Local.Role != ag.RoleNone || (g.Next().Replica == r.Name && !g.Next().Blocked)
-	case c != nil && c.Mode == ag.ModeAsynchronous && holdsLog(r) && len(fromStore(g.Policy, g.Snapshot, g.Primary, r)) > 0 && g.Before(r) == "":
+		return c == nil ||
+			c.Mode == ag.ModeAsynchronous ||
+			r.Local.Role != ag.RoleNone ||
+			(g.Next().Replica == r.Name && !g.Next().Blocked)
+	case c != nil &&
+		c.Mode == ag.ModeAsynchronous &&
+		holdsLog(r) &&
+		len(fromStore(g.Policy, g.Snapshot, g.Primary, r)) > 0 &&
+		g.Before(r) == "":
 		step := SetupStep{kind: stepRemove, replica: r.Name} // it is then added like a new one
 		d.steps = append(d.steps, step)
 		return !usedUp(g.Memory, step)
 	case c != nil || r.Local.Reach != ag.ReachOK:
 		return false
 	case scaling.HasGroup(r) && r.Local.GroupID == g.Primary.Local.GroupID && !g.Authority.Notes.Names(r.Name):
-		// Its configuration is from before its removal. ADD REPLICA gives it a new ID, with which that one cannot connect.
+		// Its configuration is from before its removal. ADD REPLICA gives it a new ID, with which that
+		// one cannot connect.
 		d.steps = append(d.steps, SetupStep{kind: stepDropGroup, replica: r.Name})
 		return true
 	}
@@ -138,7 +149,10 @@ func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) er
 	primary := r.Snapshot.Find(s.primary(r))
 	return s.with(ctx, r, primary.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 		guard := tsql.Guard{
-			Group: r.Policy.Group, Until: primary.Local.At.Add(statementTimeout), Roles: []ag.Role{ag.RolePrimary}, Sequence: primary.Local.Sequence,
+			Group:    r.Policy.Group,
+			Until:    primary.Local.At.Add(statementTimeout),
+			Roles:    []ag.Role{ag.RolePrimary},
+			Sequence: primary.Local.Sequence,
 		}
 		err := mssql.ExecGuarded(ctx, c, guard.Wrap(tsql.RemoveReplica(r.Policy.Group, step.replica)))
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
@@ -183,14 +197,22 @@ func (s *Setup) release(ctx context.Context, r *Report, step SetupStep) (SetupRe
 			return SetupResult{}, inReplica(o.Name, err)
 		}
 	}
-	return SetupResult{Events: told(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept", step.replica, r.Policy.Group)}, nil
+	return SetupResult{
+		Events: told(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept",
+			step.replica, r.Policy.Group),
+	}, nil
 }
 
 // forget ends a removal after release has failed too often.
 func forget(r *Report, step SetupStep) SetupResult {
-	return SetupResult{Events: []ag.Event{{Type: ag.EventWarning, Reason: ag.EventReplicaRemoved, Message: fmt.Sprintf(
-		"removed %s from group %s; its volumes are kept. Other replicas may still trust its certificate %s%s_*: %s",
-		step.replica, r.Policy.Group, certificatePrefix, step.replica, cmp.Or(RemovalFailure(r.Memory, step.replica), "no answer was recorded"))}}}
+	return SetupResult{Events: []ag.Event{{
+		Type:   ag.EventWarning,
+		Reason: ag.EventReplicaRemoved,
+		Message: fmt.Sprintf(
+			"removed %s from group %s; its volumes are kept. Other replicas may still trust its certificate %s%s_*: %s",
+			step.replica, r.Policy.Group, certificatePrefix, step.replica,
+			cmp.Or(RemovalFailure(r.Memory, step.replica), "no answer was recorded")),
+	}}}
 }
 
 // removed reports whether the replica leaves and is out of the primary's configuration, so that it needs no trust.
@@ -201,16 +223,21 @@ func (s *Setup) removed(r *Report, replica string) bool {
 
 // forgetReleased takes a released replica out of the memory. Replicas are released from the highest down.
 func forgetReleased(m *ag.Memory, step SetupStep) {
-	if n := len(m.Replicas); (step.kind == stepRelease || step.kind == stepForget) && n > 0 && m.Replicas[n-1].Name == step.replica {
+	if n := len(m.Replicas); (step.kind == stepRelease || step.kind == stepForget) &&
+		n > 0 &&
+		m.Replicas[n-1].Name == step.replica {
 		m.Replicas = slices.Clone(m.Replicas[:n-1])
 	}
 }
 
-// outdatedCopy reports whether a copy on a retained volume was refused because it is older than the primary's transaction
-// log. Such a copy has nothing that the primary lacks (I4).
+// outdatedCopy reports whether a copy on a retained volume was refused because it is older than the primary's
+// transaction log. Such a copy has nothing that the primary lacks (I4).
 func outdatedCopy(r *Report, step SetupStep, refusal error) bool {
 	e := mssql.AsError(refusal)
-	return e != nil && e.Kind == ag.ErrPerson && strings.Contains(e.Message, advice.LacksLog) && r.Memory.Returning(step.replica)
+	return e != nil &&
+		e.Kind == ag.ErrPerson &&
+		strings.Contains(e.Message, advice.LacksLog) &&
+		r.Memory.Returning(step.replica)
 }
 
 // reseedOutdated drops such a copy and has the database seeded.

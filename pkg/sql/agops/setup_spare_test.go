@@ -14,24 +14,48 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 		required bool
 		want     stepKind
 	}{
-		"the other is synchronized":    {other: ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies(ag.SyncSynchronized)}, required: true, want: stepMode},
-		"the other is lost too":        {other: ag.Remote{}, required: false, want: stepJoin},
-		"it is behind, and k is fixed": {other: ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, required: true, want: stepJoin},
-		"it is behind, and k may fall": {other: ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, required: false, want: stepMode},
+		"the other is synchronized": {
+			other:    ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies(ag.SyncSynchronized)},
+			required: true,
+			want:     stepMode,
+		},
+		"the other is lost too": {other: ag.Remote{}, required: false, want: stepJoin},
+		"it is behind, and k is fixed": {
+			other:    ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)},
+			required: true,
+			want:     stepJoin,
+		},
+		"it is behind, and k may fall": {
+			other:    ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)},
+			required: false,
+			want:     stepMode,
+		},
 	} {
 		r := []ag.Replica{
-			{Name: "a", Local: ag.Local{Role: ag.RolePrimary, RequiredToCommit: 1, Databases: copies(ag.SyncSynchronized)}},
+			{
+				Name:  "a",
+				Local: ag.Local{Role: ag.RolePrimary, RequiredToCommit: 1, Databases: copies(ag.SyncSynchronized)},
+			},
 			{Name: "b", Local: ag.Local{Role: ag.RoleSecondary}, Remote: &tt.other},
-			{Name: "c", Local: ag.Local{Role: ag.RoleNone, ServerName: "c", HADR: true, Endpoint: ag.EndpointStarted}, Pod: ag.Pod{Exists: true, PVCUID: "new"}},
+			{
+				Name:  "c",
+				Local: ag.Local{Role: ag.RoleNone, ServerName: "c", HADR: true, Endpoint: ag.EndpointStarted},
+				Pod:   ag.Pod{Exists: true, PVCUID: "new"},
+			},
 		}
 		var auth ag.Authority
 		for i := range r {
 			r[i].Mode, r[i].Local.Reach, r[i].Manager.Level = ag.ModeSynchronous, ag.ReachOK, ag.ManagerLevel
-			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{Server: r[i].Name, Mode: ag.ModeSynchronous})
+			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{
+				Server: r[i].Name,
+				Mode:   ag.ModeSynchronous,
+			})
 			auth.Rule.Set = append(auth.Rule.Set, ag.Member{Replica: r[i].Name, PVCUID: "first"})
 		}
 		d := &draftPlan{}
-		planMember(d, ag.Policy{External: true, K: -1, Required: tt.required}, ag.Snapshot{Replicas: r}, auth, &r[0], &r[2])
+		planMember(
+			d, ag.Policy{External: true, K: -1, Required: tt.required}, ag.Snapshot{Replicas: r}, auth, &r[0], &r[2],
+		)
 		if len(d.steps) != 1 || d.steps[0].kind != tt.want {
 			t.Errorf("%s: got %v (%+v), want %s", name, d.steps, d.report, tt.want)
 		}

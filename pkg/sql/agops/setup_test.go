@@ -63,7 +63,8 @@ func check(t *testing.T, w *world) {
 		}
 	}
 	if !w.memory.Initialized || w.auth.Operation != nil || w.auth.LastPrimary != w.primary().name {
-		t.Errorf("initialized %v, operation %v, last primary %q", w.memory.Initialized, w.auth.Operation, w.auth.LastPrimary)
+		t.Errorf("initialized %v, operation %v, last primary %q",
+			w.memory.Initialized, w.auth.Operation, w.auth.LastPrimary)
 	}
 	if len(w.memory.History) != 1 || w.memory.History[0].Kind != "bootstrap" {
 		t.Errorf("history %+v", w.memory.History)
@@ -81,8 +82,15 @@ func TestGroupIsMadeInTheOrderOfTheRules(t *testing.T) {
 	settle(t, w, w.engine(), 60)
 	check(t, w)
 	order := []string{
-		"ag1-0: CREATE ENDPOINT", "swap: grant the lease to ag1-0", "ag1-0: CREATE AVAILABILITY", "swap: confirm the group on ag1-0",
-		"swap: add replica ag1-1", "ag1-0: ADD REPLICA", "ag1-1: JOIN WITH", "swap: add replica ag1-2", "ag1-2: JOIN WITH",
+		"ag1-0: CREATE ENDPOINT",
+		"swap: grant the lease to ag1-0",
+		"ag1-0: CREATE AVAILABILITY",
+		"swap: confirm the group on ag1-0",
+		"swap: add replica ag1-1",
+		"ag1-0: ADD REPLICA",
+		"ag1-1: JOIN WITH",
+		"swap: add replica ag1-2",
+		"ag1-2: JOIN WITH",
 		"ag1-0: BACKUP", "ag1-0: ADD DATABASE",
 	}
 	last := -1
@@ -225,9 +233,13 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 	w.log = nil
 	w.servers[1].down = true
 	r, err := w.engine().Step(context.Background(), key)
-	if err != nil || len(r.Setup.Blocks) != 1 || !strings.Contains(r.Setup.Blocks[0].Message, "ag1-1") || w.effects != 0 {
+	if err != nil ||
+		len(r.Setup.Blocks) != 1 ||
+		!strings.Contains(r.Setup.Blocks[0].Message, "ag1-1") ||
+		w.effects != 0 {
 		t.Errorf("blocks %+v, effects %q, %v", r.Setup.Blocks, w.log, err)
-	} else if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "what only the missing one has acknowledged is lost") {
+	} else if m := r.Setup.Blocks[0].Message; !strings.Contains(m,
+		"what only the missing one has acknowledged is lost") {
 		t.Errorf("the block does not say what it costs to go on without ag1-1: %s", m)
 	}
 	w.servers[1].down = false
@@ -252,8 +264,16 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 	e := w.engine()
 	settle(t, w, e, 60)
 	s := w.server("ag1-2")
-	*s = server{w: w, name: s.name, role: ag.RoleNone, run: 2,
-		certificates: map[string]bool{}, logins: map[string]bool{}, granted: map[string]bool{}, databases: map[string]*database{}}
+	*s = server{
+		w:            w,
+		name:         s.name,
+		role:         ag.RoleNone,
+		run:          2,
+		certificates: map[string]bool{},
+		logins:       map[string]bool{},
+		granted:      map[string]bool{},
+		databases:    map[string]*database{},
+	}
 	for i := range w.auth.Rule.Set {
 		if w.auth.Rule.Set[i].Replica == "ag1-2" {
 			w.auth.Rule.Set[i].PVCUID = "the lost one"
@@ -265,7 +285,9 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		staleSeen = staleSeen || (slices.Contains(w.auth.Stale, "ag1-2") && s.role == ag.RoleNone) || slices.Contains(r.Authority.Stale, "ag1-2")
+		staleSeen = staleSeen ||
+			(slices.Contains(w.auth.Stale, "ag1-2") && s.role == ag.RoleNone) ||
+			slices.Contains(r.Authority.Stale, "ag1-2")
 		if r.Setup.Done && s.role == ag.RoleSecondary {
 			break
 		}
@@ -284,7 +306,13 @@ func TestAReplicaThatIsAddedLaterEntersTheRecordBeforeTheGroup(t *testing.T) {
 	w.servers = all[:2]
 	e := w.engine()
 	settle(t, w, e, 60)
-	w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{Name: "ag1-2", Ordinal: 2, Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://ag1-2:5022"})
+	w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
+		Name:    "ag1-2",
+		Ordinal: 2,
+		Mode:    ag.ModeSynchronous,
+		Auto:    true,
+		URL:     "TCP://ag1-2:5022",
+	})
 	w.servers = all
 	w.log = nil
 	settle(t, w, e, 60)
@@ -324,7 +352,9 @@ func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 				}
 				if i := slices.Index(w.log[seen:], "ag1-2: GRANT CREATE ANY DATABASE"); i >= 0 {
 					at = append(at, w.clock.Since(began))
-					if got, want := w.log[seen+i+1:], []string{"ag1-0: SEEDING_MODE = MANUAL", "ag1-0: SEEDING_MODE = AUTOMATIC"}; len(got) < 2 || !slices.Equal(got[:2], want) {
+					if got, want := w.log[seen+i+1:],
+						[]string{"ag1-0: SEEDING_MODE = MANUAL", "ag1-0: SEEDING_MODE = AUTOMATIC"}; len(got) < 2 ||
+						!slices.Equal(got[:2], want) {
 						t.Errorf("after GRANT came %q, want %q", got, want)
 					}
 				}

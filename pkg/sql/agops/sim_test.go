@@ -70,19 +70,57 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
-	c := simserver.StartCluster(t, n, simserver.ClusterOptions{Name: "ag1", Network: &memnet.Network{}, Change: func(_ int, c *simserver.Config) {
-		c.Engine.Readings, c.Engine.BackupPath, c.Engine.TimeZone = readings, t.TempDir(), time.FixedZone("", 2*60*60)
-	}})
-	b := &bench{t: t, cluster: c, runs: make([]int, n), ended: make([]string, n), volumes: make([]int, n), labels: make([]ag.Role, n),
-		level: ag.ManagerLevel, joining: map[string]*ag.TaskAnswer{}, late: map[string]int{}}
+	c := simserver.StartCluster(t, n, simserver.ClusterOptions{
+		Name:    "ag1",
+		Network: &memnet.Network{},
+		Change: func(_ int, c *simserver.Config) {
+			c.Engine.Readings, c.Engine.BackupPath, c.Engine.TimeZone = readings, t.TempDir(),
+				time.FixedZone("", 2*60*60)
+		},
+	})
+	b := &bench{
+		t:       t,
+		cluster: c,
+		runs:    make([]int, n),
+		ended:   make([]string, n),
+		volumes: make([]int, n),
+		labels:  make([]ag.Role, n),
+		level:   ag.ManagerLevel,
+		joining: map[string]*ag.TaskAnswer{},
+		late:    map[string]int{},
+	}
 	b.policy = ag.Policy{
-		Group: "ag1", UID: "uid-1", External: true, AutoFailover: true, K: -1, Databases: databases,
-		Threshold: 10 * time.Second, SwitchoverMax: time.Minute, RelaxAfter: 15 * time.Second,
-		Timing: ag.Timing{Renew: 2 * time.Second, Call: 1500 * time.Millisecond, A: 5500 * time.Millisecond, Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond},
+		Group:         "ag1",
+		UID:           "uid-1",
+		External:      true,
+		AutoFailover:  true,
+		K:             -1,
+		Databases:     databases,
+		Threshold:     10 * time.Second,
+		SwitchoverMax: time.Minute,
+		RelaxAfter:    15 * time.Second,
+		Timing: ag.Timing{
+			Renew: 2 * time.Second,
+			Call:  1500 * time.Millisecond,
+			A:     5500 * time.Millisecond,
+			Q:     2 * time.Second,
+			L:     15 * time.Second,
+			M:     1500 * time.Millisecond,
+		},
 	}
 	for i, node := range c.Nodes {
-		b.policy.Replicas = append(b.policy.Replicas, ag.ReplicaPolicy{Name: node.Name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true, Readable: true, URL: node.EndpointURL()})
-		b.asSA(i, append(tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"), tsql.ManagerLogin(managerLogin, operatorPassword).Text())...)
+		b.policy.Replicas = append(b.policy.Replicas, ag.ReplicaPolicy{
+			Name:     node.Name,
+			Ordinal:  i,
+			Mode:     ag.ModeSynchronous,
+			Auto:     true,
+			Readable: true,
+			URL:      node.EndpointURL(),
+		})
+		b.asSA(i, append(
+			tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"),
+			tsql.ManagerLogin(managerLogin, operatorPassword).Text(),
+		)...)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var managers sync.WaitGroup
@@ -99,8 +137,12 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 }
 
 func (b *bench) dial(ctx context.Context, i int, user, password string) (mssql.Conn, error) {
-	return (&mssql.Dialer{Net: b.cluster.Nodes[i].Network(), AppName: "test"}).Dial(ctx, "127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
-		User: user, Password: func(context.Context) (string, error) { return password, nil },
+	return (&mssql.Dialer{
+		Net:     b.cluster.Nodes[i].Network(),
+		AppName: "test",
+	}).Dial(ctx, "127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
+		User:     user,
+		Password: func(context.Context) (string, error) { return password, nil },
 	})
 }
 
@@ -153,13 +195,18 @@ func (b *bench) renew(ctx context.Context, i int) {
 	defer func() { _ = c.Close() }()
 	now, err := mssql.ServerTime(ctx, c)
 	if err == nil {
-		_ = mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(tsql.Guard{Group: b.policy.Group, Until: now.Add(b.policy.Timing.Q), Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving}}, b.policy.Timing.L))
+		_ = mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(tsql.Guard{
+			Group: b.policy.Group,
+			Until: now.Add(b.policy.Timing.Q),
+			Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving},
+		}, b.policy.Timing.L))
 	}
 }
 
 func (b *bench) nonce(i int) string {
 	return fmt.Sprintf("%s-run-%d", b.cluster.Nodes[i].Name, b.runs[i])
 }
+
 func (b *bench) container(i int) string {
 	return fmt.Sprintf("containerd://%s-%d", b.cluster.Nodes[i].Name, b.runs[i])
 }
@@ -194,7 +241,10 @@ func (b *bench) replaceVolume(i int) {
 	b.volumes[i]++
 	b.mu.Unlock()
 	b.start(i)
-	b.asSA(i, append(tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"), tsql.ManagerLogin(managerLogin, operatorPassword).Text())...)
+	b.asSA(i, append(
+		tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"),
+		tsql.ManagerLogin(managerLogin, operatorPassword).Text(),
+	)...)
 }
 
 func (b *bench) Load(context.Context, ag.Key) (agops.Loaded, error) {
@@ -236,11 +286,25 @@ func (b *bench) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, 
 	defer b.mu.Unlock()
 	var pods []ag.Pod
 	for i, name := range replicas {
-		p := ag.Pod{Exists: true, UID: "pod-" + name, IP: "127.0.0.1", Node: "node", NodeReady: true, BootID: "boot", PVCUID: fmt.Sprintf("pvc-%s-%d", name, b.volumes[i]), RoleLabel: b.labels[i]}
+		p := ag.Pod{
+			Exists:    true,
+			UID:       "pod-" + name,
+			IP:        "127.0.0.1",
+			Node:      "node",
+			NodeReady: true,
+			BootID:    "boot",
+			PVCUID:    fmt.Sprintf("pvc-%s-%d", name, b.volumes[i]),
+			RoleLabel: b.labels[i],
+		}
 		if b.ended[i] == "" {
 			p.Container = ag.Container{ID: b.container(i), Running: true, StartedAt: start}
 		} else {
-			p.Container = ag.Container{ID: b.ended[i], TerminatedID: b.ended[i], TerminatedReason: "Error", ExitCode: 137}
+			p.Container = ag.Container{
+				ID:               b.ended[i],
+				TerminatedID:     b.ended[i],
+				TerminatedReason: "Error",
+				ExitCode:         137,
+			}
 		}
 		pods = append(pods, p)
 	}
@@ -270,8 +334,19 @@ func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) 
 	if b.ended[i] != "" {
 		return ag.Manager{Reach: ag.ReachRefused}, net.ErrClosed
 	}
-	return ag.Manager{Reach: ag.ReachOK, Level: b.level, Nonce: b.nonce(i), PodUID: pod.UID, StartedAt: start, StartedAgo: time.Hour, HasVolumeLock: true,
-		HighestEpoch: b.auth.Epoch, HighestRule: b.auth.Rule.Number, SealedEpoch: b.auth.Epoch, LastFailsafeAgo: -1}, nil
+	return ag.Manager{
+		Reach:           ag.ReachOK,
+		Level:           b.level,
+		Nonce:           b.nonce(i),
+		PodUID:          pod.UID,
+		StartedAt:       start,
+		StartedAgo:      time.Hour,
+		HasVolumeLock:   true,
+		HighestEpoch:    b.auth.Epoch,
+		HighestRule:     b.auth.Rule.Number,
+		SealedEpoch:     b.auth.Epoch,
+		LastFailsafeAgo: -1,
+	}, nil
 }
 
 func (b *bench) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealOrder) error { return nil }
@@ -289,7 +364,9 @@ func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 		return ag.TaskAnswer{}, err
 	}
 	defer func() { _ = c.Close() }()
-	if err := agops.MakeMember(ctx, c, clock.RealClock{}, *t.Member, b.policy.Timing.Q, operatorLogin, func(string) {}); err != nil {
+	if err := agops.MakeMember(
+		ctx, c, clock.RealClock{}, *t.Member, b.policy.Timing.Q, operatorLogin, func(string) {},
+	); err != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: mssql.AsError(err)}, nil
 	}
 	return ag.TaskAnswer{State: ag.TaskDone}, nil
@@ -322,8 +399,13 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 			Dial: func(ctx context.Context) (mssql.Conn, error) {
 				return b.dial(ctx, b.index(replica), "sa", simserver.SAPassword)
 			},
-			Clock: clock.RealClock{}, Task: *t.Database, Sysadmin: true, Record: b.record, Alone: b.alone, Window: &b.window,
-			Free: func() (int64, error) { return 1 << 20, nil },
+			Clock:    clock.RealClock{},
+			Task:     *t.Database,
+			Sysadmin: true,
+			Record:   b.record,
+			Alone:    b.alone,
+			Window:   &b.window,
+			Free:     func() (int64, error) { return 1 << 20, nil },
 			Say: func(step string, percent int) {
 				tell(ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
 			},
@@ -360,11 +442,21 @@ func (b *bench) engine() *agops.Engine {
 	rc := clock.RealClock{}
 	return agops.NewEngine(agops.Options{
 		Observer: observe.Observer{Cluster: b, Servers: b, Managers: b, Clock: rc},
-		Store:    b, Clock: rc, Identity: "controller/test",
+		Store:    b,
+		Clock:    rc,
+		Identity: "controller/test",
 		Executor: agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: rc},
-		Setup:    &agops.Setup{Servers: b, Tasks: b, Objects: b, Clock: rc, Random: func(p []byte) error { _, err := rand.Read(p); return err }},
+		Setup: &agops.Setup{
+			Servers: b,
+			Tasks:   b,
+			Objects: b,
+			Clock:   rc,
+			Random:  func(p []byte) error { _, err := rand.Read(p); return err },
+		},
 		Progress: func(d agops.Done) {
-			b.log = append(b.log, fmt.Sprintf("%s %s: %v (%s)", time.Now().Format("05.000"), d.What, d.Err, d.Took.Round(time.Millisecond)))
+			b.log = append(b.log, fmt.Sprintf(
+				"%s %s: %v (%s)", time.Now().Format("05.000"), d.What, d.Err, d.Took.Round(time.Millisecond),
+			))
 		},
 	})
 }
@@ -385,7 +477,8 @@ func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func
 		}
 		select {
 		case <-ctx.Done():
-			b.t.Fatalf("waited %s for %s; setup %+v, blocks %+v, findings %+v, authority %+v", limit, what, r.Setup, r.Decision.Blocks, r.Decision.Findings, r.Authority)
+			b.t.Fatalf("waited %s for %s; setup %+v, blocks %+v, findings %+v, authority %+v",
+				limit, what, r.Setup, r.Decision.Blocks, r.Decision.Findings, r.Authority)
 		case <-time.After(min(next.Next, 500*time.Millisecond)):
 		}
 	}
@@ -395,7 +488,11 @@ func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func
 func inStep(primary string) func(agops.Report) bool {
 	return func(r agops.Report) bool {
 		p := r.Snapshot.Primaries()
-		if !r.Setup.Done || len(p) != 1 || (primary != "" && p[0] != primary) || r.Authority.Operation != nil || len(r.Authority.Unfenced) > 0 {
+		if !r.Setup.Done ||
+			len(p) != 1 ||
+			(primary != "" && p[0] != primary) ||
+			r.Authority.Operation != nil ||
+			len(r.Authority.Unfenced) > 0 {
 			return false
 		}
 		for _, x := range r.Snapshot.Replicas {
@@ -438,15 +535,26 @@ func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {
 	for name, readings := range map[string]engine.Readings{
 		"as assumed": {},
 		"the other way round": {
-			Planned: engine.PlannedSticky, JoinRole: engine.JoinResolving, SecondaryResolvesOnPrimaryLoss: true,
-			AllReplicaRowsOnSecondary: true, ResolvingDatabasesRestoring: true, LeaseUnlimitedUntilRenewed: true,
+			Planned:                        engine.PlannedSticky,
+			JoinRole:                       engine.JoinResolving,
+			SecondaryResolvesOnPrimaryLoss: true,
+			AllReplicaRowsOnSecondary:      true,
+			ResolvingDatabasesRestoring:    true,
+			LeaseUnlimitedUntilRenewed:     true,
 		},
 		"a former primary latches Msg 41104": {Latch41104: 20 * time.Second},
 		"as measured": {
-			Latch41104: 20 * time.Second, BystandersStay: true, FreshPrimaryPending: true, DropTakes: 14 * time.Second,
+			Latch41104:          20 * time.Second,
+			BystandersStay:      true,
+			FreshPrimaryPending: true,
+			DropTakes:           14 * time.Second,
 		},
 		"as statements might be taken": {
-			GroupNeedsSysadmin: true, AddNeedsOwner: true, LeaseRefusedTwice: true, PeerIsItsLogin: true, RenewalsQueue: true,
+			GroupNeedsSysadmin:   true,
+			AddNeedsOwner:        true,
+			LeaseRefusedTwice:    true,
+			PeerIsItsLogin:       true,
+			RenewalsQueue:        true,
 			CancelSparesFailover: true,
 		},
 		"OFFLINE writes log that nobody gets": {OfflineWrites: true},
@@ -484,10 +592,18 @@ func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := startBenchWith(t, readings, 2, "app")
 				b.asSA(0, "CREATE CERTIFICATE theirs WITH SUBJECT = N'theirs'",
-					fmt.Sprintf("CREATE ENDPOINT theirs STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE theirs, ENCRYPTION = REQUIRED ALGORITHM AES)", b.cluster.Nodes[0].EndpointPort),
-					"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 15) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
-						"', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC)")
-				b.asSA(0, append(tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"), tsql.ManagerLogin(managerLogin, operatorPassword).Text())...) // at each start of a server
+					fmt.Sprintf("CREATE ENDPOINT theirs STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR "+
+						"DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE theirs, "+
+						"ENCRYPTION = REQUIRED ALGORITHM AES)", b.cluster.Nodes[0].EndpointPort),
+					"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 15) FOR "+
+						"REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
+						"', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, "+
+						"SEEDING_MODE = AUTOMATIC)")
+				// at each start of a server
+				b.asSA(0, append(
+					tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"),
+					tsql.ManagerLogin(managerLogin, operatorPassword).Text(),
+				)...)
 				b.until("the second replica", b.engine(), 60*time.Second, inStep("ag1-0"))
 			})
 		})
@@ -574,7 +690,9 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 				b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
 				// It comes back as PRIMARY by itself (FG 4.1), in another run of its manager.
 				b.kill(1)
-				b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool { return len(r.Snapshot.Primaries()) == 0 })
+				b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
+					return len(r.Snapshot.Primaries()) == 0
+				})
 				b.start(1)
 				b.until("the primary's return", e, 120*time.Second, func(r agops.Report) bool {
 					return inStep("ag1-1")(r) && r.Authority.Holder.Nonce == b.nonce(1)
@@ -590,12 +708,22 @@ func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 2)
 		b.asSA(0, "EXEC sp_configure 'user options', 16384; RECONFIGURE") // XACT_ABORT
-		b.asSA(0, "CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
-			"', AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL)", "ALTER AVAILABILITY GROUP ag1 OFFLINE")
+		b.asSA(0,
+			"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON N'ag1-0' WITH "+
+				"(ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
+				"', AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL)",
+			"ALTER AVAILABILITY GROUP ag1 OFFLINE")
 		pod := ag.Pod{Exists: true, UID: "pod", IP: "127.0.0.1"}
 		pass := agops.Pass{
-			Key: key, Policy: b.policy, Swapped: time.Now(), Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
-			Authority: ag.Authority{Epoch: 1, Holder: ag.Run{Replica: "ag1-0"}, Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-0"}},
+			Key:      key,
+			Policy:   b.policy,
+			Swapped:  time.Now(),
+			Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
+			Authority: ag.Authority{
+				Epoch:     1,
+				Holder:    ag.Run{Replica: "ag1-0"},
+				Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-0"},
+			},
 		}
 		x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
 		e := x.Execute(context.Background(), pass, ag.Promote{Replica: "ag1-0", Epoch: 1, Lease: 15 * time.Second})
@@ -659,9 +787,13 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 		complete := func(name string) func(agops.Report) bool {
 			return func(r agops.Report) bool {
 				x := r.Snapshot.Find(name)
-				i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool { return m.Replica == name && m.PVCUID == x.Pod.PVCUID })
+				i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool {
+					return m.Replica == name && m.PVCUID == x.Pod.PVCUID
+				})
 				was = was || !r.Authority.Rule.Has(name)
-				if i >= 0 && x.Remote != nil && !slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
+				if i >= 0 &&
+					x.Remote != nil &&
+					!slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
 					t.Errorf("%s counts, and has no copy", name)
 				}
 				return i >= 0 && inStep("ag1-0")(r)
@@ -682,7 +814,8 @@ func TestOnServersAGroupWithAWitnessSurvivesItsPrimary(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 3, "app")
-		b.policy.Replicas[2].Mode, b.policy.Replicas[2].Auto, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly, false, false
+		b.policy.Replicas[2].Mode, b.policy.Replicas[2].Auto, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly,
+			false, false
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
 		b.kill(0)

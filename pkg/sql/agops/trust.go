@@ -52,7 +52,10 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 		return trustFacts{}, err
 	}
 	if len(results) != tsql.TrustSets {
-		return trustFacts{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server answered the question for its certificates with the wrong number of result sets"}
+		return trustFacts{}, &ag.Error{
+			Kind:    ag.ErrUnknown,
+			Message: "the server answered the question for its certificates with the wrong number of result sets",
+		}
 	}
 	var f trustFacts
 	for _, row := range results[0].All() {
@@ -61,7 +64,10 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 	for _, row := range results[1].All() {
 		key := row.Text("private_key")
 		f.certificates = append(f.certificates, certificate{
-			name: row.Text("name"), thumbprint: row.Bytes("thumbprint"), private: key != "" && key != "NA", expiry: row.Time("expiry_date"),
+			name:       row.Text("name"),
+			thumbprint: row.Bytes("thumbprint"),
+			private:    key != "" && key != "NA",
+			expiry:     row.Time("expiry_date"),
 		})
 	}
 	for _, row := range results[2].All() {
@@ -115,10 +121,16 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 	address := replicaOf(r.Policy, replica.Name).URL
 	port, err := portOf(address)
 	if err != nil {
-		return "", &ag.Error{Kind: ag.ErrGuard, Message: fmt.Sprintf("the endpoint URL %q of %s names no port: %v", address, replica.Name, err)}
+		return "", &ag.Error{
+			Kind:    ag.ErrGuard,
+			Message: fmt.Sprintf("the endpoint URL %q of %s names no port: %v", address, replica.Name, err),
+		}
 	}
 	return name, c.Exec(ctx, tsql.CreateEndpoint(tsql.Endpoint{
-		Name: endpointName, Port: port, Certificate: name, Witness: replica.Local.Express,
+		Name:        endpointName,
+		Port:        port,
+		Certificate: name,
+		Witness:     replica.Local.Express,
 	}))
 }
 
@@ -174,11 +186,17 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 	var owners []*endpointOwner
 	for i := range r.Snapshot.Replicas {
 		replica := &r.Snapshot.Replicas[i]
-		if replica.Local.Reach != ag.ReachOK || replica.Local.Endpoint == ag.EndpointMissing || s.removed(r, replica.Name) {
+		if replica.Local.Reach != ag.ReachOK ||
+			replica.Local.Endpoint == ag.EndpointMissing ||
+			s.removed(r, replica.Name) {
 			continue
 		}
 		if replica.Local.EndpointCertificate == "" {
-			return &ag.Error{Kind: ag.ErrGuard, Message: replica.Name + ": its mirroring endpoint does not authenticate by certificate, or the login may not see it"}
+			return &ag.Error{
+				Kind: ag.ErrGuard,
+				Message: replica.Name +
+					": its mirroring endpoint does not authenticate by certificate, or the login may not see it",
+			}
 		}
 		o := &endpointOwner{replica: replica}
 		err := s.with(ctx, r, replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
@@ -199,7 +217,9 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 		if batch == "" {
 			continue
 		}
-		err := s.with(ctx, r, o.replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error { return c.Exec(ctx, batch) })
+		err := s.with(ctx, r, o.replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+			return c.Exec(ctx, batch)
+		})
 		if err != nil {
 			return inReplica(o.replica.Name, err)
 		}
@@ -222,10 +242,13 @@ func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
 		}
 		switch {
 		case mine != nil && mine.private:
-			// A certificate of our own with the peer's name cannot be replaced by it: leave it and be told by the connection.
+			// A certificate of our own with the peer's name cannot be replaced by it: leave it and be
+			// told by the connection.
 		case mine != nil && !bytes.Equal(mine.thumbprint, theirs):
-			batches = append(batches, tsql.DropTrust(name), tsql.TrustCertificate(name, peer.der, o.replica.Local.EndpointName))
-		case mine == nil || !slices.ContainsFunc(o.facts.logins, func(l string) bool { return strings.EqualFold(l, name) }):
+			batches = append(batches, tsql.DropTrust(name),
+				tsql.TrustCertificate(name, peer.der, o.replica.Local.EndpointName))
+		case mine == nil ||
+			!slices.ContainsFunc(o.facts.logins, func(l string) bool { return strings.EqualFold(l, name) }):
 			batches = append(batches, tsql.TrustCertificate(name, peer.der, o.replica.Local.EndpointName))
 		default: // a crash between login and grant leaves no other trace
 			batches = append(batches, tsql.GrantConnect(o.replica.Local.EndpointName, name))

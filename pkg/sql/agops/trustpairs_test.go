@@ -12,8 +12,15 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 	t.Parallel()
 	snap := ag.Snapshot{}
 	for _, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
-		snap.Replicas = append(snap.Replicas, ag.Replica{Name: name, Manager: ag.Manager{Nonce: "run of " + name},
-			Local: ag.Local{Reach: ag.ReachOK, Endpoint: ag.EndpointStarted, EndpointCertificate: certificatePrefix + name}})
+		snap.Replicas = append(snap.Replicas, ag.Replica{
+			Name:    name,
+			Manager: ag.Manager{Nonce: "run of " + name},
+			Local: ag.Local{
+				Reach:               ag.ReachOK,
+				Endpoint:            ag.EndpointStarted,
+				EndpointCertificate: certificatePrefix + name,
+			},
+		})
 	}
 	known := &trusted{pairs: trustPairs(snap)}
 	if len(known.pairs) != 3 {

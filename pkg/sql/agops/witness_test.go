@@ -12,7 +12,12 @@ import (
 
 // silence makes the primary stop in the instant of its last renewal, and returns how long
 // after that each thing is done by an engine that begins to act later.
-func silence(t *testing.T, w *world, standby func(*agops.Engine), actsAfter time.Duration) (nominated, promoted time.Duration) {
+func silence(
+	t *testing.T,
+	w *world,
+	standby func(*agops.Engine),
+	actsAfter time.Duration,
+) (nominated, promoted time.Duration) {
 	t.Helper()
 	w.auth.Renewals = "the last one"
 	lost := w.primary()

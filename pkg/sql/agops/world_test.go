@@ -79,15 +79,43 @@ type database struct {
 func newWorld(replicas int, databases ...string) *world {
 	w := &world{clock: clocktesting.NewFakeClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))}
 	w.policy = ag.Policy{
-		Group: "ag1", UID: "uid-1", External: true, AutoFailover: true, K: -1,
-		Threshold: 30 * time.Second, SwitchoverMax: time.Minute, RelaxAfter: 15 * time.Second, Databases: databases,
-		Timing: ag.Timing{Renew: 2 * time.Second, Call: 1500 * time.Millisecond, A: 5500 * time.Millisecond, Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond},
+		Group:         "ag1",
+		UID:           "uid-1",
+		External:      true,
+		AutoFailover:  true,
+		K:             -1,
+		Threshold:     30 * time.Second,
+		SwitchoverMax: time.Minute,
+		RelaxAfter:    15 * time.Second,
+		Databases:     databases,
+		Timing: ag.Timing{
+			Renew: 2 * time.Second,
+			Call:  1500 * time.Millisecond,
+			A:     5500 * time.Millisecond,
+			Q:     2 * time.Second,
+			L:     15 * time.Second,
+			M:     1500 * time.Millisecond,
+		},
 	}
 	for i := range replicas {
 		name := fmt.Sprintf("ag1-%d", i)
-		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://" + name + ".ag1.ns.svc:5022"})
-		w.servers = append(w.servers, &server{w: w, name: name, role: ag.RoleNone, run: 1,
-			certificates: map[string]bool{}, logins: map[string]bool{}, granted: map[string]bool{}, databases: map[string]*database{}})
+		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
+			Name:    name,
+			Ordinal: i,
+			Mode:    ag.ModeSynchronous,
+			Auto:    true,
+			URL:     "TCP://" + name + ".ag1.ns.svc:5022",
+		})
+		w.servers = append(w.servers, &server{
+			w:            w,
+			name:         name,
+			role:         ag.RoleNone,
+			run:          1,
+			certificates: map[string]bool{},
+			logins:       map[string]bool{},
+			granted:      map[string]bool{},
+			databases:    map[string]*database{},
+		})
 	}
 	return w
 }
@@ -166,14 +194,38 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 	for i, srv := range w.servers {
 		rp := p.Replicas[i]
 		r := ag.Replica{Name: rp.Name, Ordinal: i, Mode: rp.Mode, Auto: rp.Auto, Readable: rp.Readable}
-		r.Pod = ag.Pod{Exists: true, UID: "pod-" + rp.Name, IP: "10.0.0.1", Node: "n", NodeReady: true, PVCUID: "pvc-" + rp.Name, Ready: true, RoleLabel: srv.label,
-			Container: ag.Container{Running: true, StartedAt: w.clock.Now().Add(-time.Hour)}}
-		r.Manager = ag.Manager{Reach: ag.ReachOK, Level: w.level, Nonce: fmt.Sprintf("%s-run-%d", rp.Name, srv.run), PodUID: r.Pod.UID, HasVolumeLock: true, LastFailsafeAgo: -1, StartedAgo: time.Hour, HighestEpoch: w.auth.Epoch, HighestRule: w.auth.Rule.Number}
+		r.Pod = ag.Pod{
+			Exists:    true,
+			UID:       "pod-" + rp.Name,
+			IP:        "10.0.0.1",
+			Node:      "n",
+			NodeReady: true,
+			PVCUID:    "pvc-" + rp.Name,
+			Ready:     true,
+			RoleLabel: srv.label,
+			Container: ag.Container{Running: true, StartedAt: w.clock.Now().Add(-time.Hour)},
+		}
+		r.Manager = ag.Manager{
+			Reach:           ag.ReachOK,
+			Level:           w.level,
+			Nonce:           fmt.Sprintf("%s-run-%d", rp.Name, srv.run),
+			PodUID:          r.Pod.UID,
+			HasVolumeLock:   true,
+			LastFailsafeAgo: -1,
+			StartedAgo:      time.Hour,
+			HighestEpoch:    w.auth.Epoch,
+			HighestRule:     w.auth.Rule.Number,
+		}
 		r.Local = srv.local()
 		if primary != nil && srv != primary && primary.lists(srv.name) {
 			remote := &ag.Remote{Connected: srv.role == ag.RoleSecondary, Role: srv.role}
 			for _, db := range primary.group() {
-				remote.Databases = append(remote.Databases, ag.Database{Name: db, Joined: srv.role == ag.RoleSecondary, Sync: ag.SyncSynchronized, FailoverReady: true})
+				remote.Databases = append(remote.Databases, ag.Database{
+					Name:          db,
+					Joined:        srv.role == ag.RoleSecondary,
+					Sync:          ag.SyncSynchronized,
+					FailoverReady: true,
+				})
 			}
 			if srv.name == w.hung {
 				remote.Seeding = w.size > 0
@@ -212,7 +264,13 @@ func (s *server) group() []string {
 }
 
 func (s *server) local() ag.Local {
-	l := ag.Local{Reach: ag.ReachOK, ServerName: strings.ToUpper(s.name), HADR: true, Role: s.role, Endpoint: ag.EndpointMissing}
+	l := ag.Local{
+		Reach:      ag.ReachOK,
+		ServerName: strings.ToUpper(s.name),
+		HADR:       true,
+		Role:       s.role,
+		Endpoint:   ag.EndpointMissing,
+	}
 	if s.endpoint != "" {
 		l.Endpoint = ag.EndpointStarted
 		l.EndpointName = s.endpoint
@@ -233,10 +291,22 @@ func (s *server) local() ag.Local {
 		l.Configured, names = p.configured, p.group()
 	}
 	for _, name := range names {
-		l.Databases = append(l.Databases, ag.Database{Name: name, State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true, FailoverReady: true})
+		l.Databases = append(l.Databases, ag.Database{
+			Name:          name,
+			State:         ag.DatabaseOnline,
+			Sync:          ag.SyncSynchronized,
+			Joined:        true,
+			FailoverReady: true,
+		})
 	}
 	for name, d := range s.databases {
-		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{Name: name, State: ag.DatabaseOnline, Full: d.full, LogChain: d.chain, Grouped: d.grouped})
+		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
+			Name:     name,
+			State:    ag.DatabaseOnline,
+			Full:     d.full,
+			LogChain: d.chain,
+			Grouped:  d.grouped,
+		})
 	}
 	return l
 }
@@ -268,7 +338,9 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 	case batch == tsql.ServerTime():
 		return []mssql.Result{mssqltest.Table([]string{tsql.ServerTimeColumn}, []any{s.w.clock.Now()})}, nil
 	case lookedUp.MatchString(batch):
-		r := mssqltest.Table([]string{tsql.DatabaseName, tsql.DatabaseState, tsql.DatabaseModel, tsql.DatabaseGrouped, tsql.DatabaseLogChain})
+		r := mssqltest.Table([]string{
+			tsql.DatabaseName, tsql.DatabaseState, tsql.DatabaseModel, tsql.DatabaseGrouped, tsql.DatabaseLogChain,
+		})
 		name := lookedUp.FindStringSubmatch(batch)[1]
 		if d := s.databases[name]; d != nil {
 			model := int64(3)
@@ -297,7 +369,9 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 		}
 		return []mssql.Result{mssqltest.Table([]string{"master_keys"}, []any{keys}), certs, logins}, nil
 	case strings.Contains(batch, "CERTENCODED"):
-		return []mssql.Result{mssqltest.Table([]string{tsql.ExportedColumn}, []any{[]byte("der of " + s.certificate)})}, nil
+		return []mssql.Result{
+			mssqltest.Table([]string{tsql.ExportedColumn}, []any{[]byte("der of " + s.certificate)}),
+		}, nil
 	}
 	var refused []mssql.Result
 	err := s.w.effect(s.name+": "+title(batch), func() error {
@@ -313,8 +387,25 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 
 // title is the telling line of a batch.
 func title(batch string) string {
-	for _, verb := range []string{"CREATE AVAILABILITY", "ADD REPLICA", "JOIN WITH", "ADD DATABASE", "BACKUP", "CREATE DATABASE", "SET RECOVERY", "CREATE ENDPOINT", "WITH SUBJECT", "MASTER KEY", "FROM BINARY", "GRANT CONNECT", "WRITE_LEASE", "FAILOVER", "OFFLINE", "ROLE = SECONDARY",
-		"GRANT CREATE ANY DATABASE", "SEEDING_MODE = MANUAL", "SEEDING_MODE = AUTOMATIC", "WITH (AVAILABILITY_MODE"} {
+	for _, verb := range []string{
+		"CREATE AVAILABILITY",
+		"ADD REPLICA",
+		"JOIN WITH",
+		"ADD DATABASE",
+		"BACKUP",
+		"CREATE DATABASE",
+		"SET RECOVERY",
+		"CREATE ENDPOINT",
+		"WITH SUBJECT",
+		"MASTER KEY",
+		"FROM BINARY",
+		"GRANT CONNECT",
+		"WRITE_LEASE",
+		"FAILOVER",
+		"OFFLINE",
+		"ROLE = SECONDARY",
+		"GRANT CREATE ANY DATABASE", "SEEDING_MODE = MANUAL", "SEEDING_MODE = AUTOMATIC", "WITH (AVAILABILITY_MODE",
+	} {
 		if strings.Contains(batch, verb) {
 			return verb
 		}
@@ -388,13 +479,18 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 			return nil, notPrimary
 		}
 		if to := onServer.FindStringSubmatch(batch)[1]; !s.lists(to) {
-			s.configured = append(s.configured, ag.ConfiguredReplica{Server: to, Mode: ag.Mode(replicaMode.FindStringSubmatch(batch)[1])})
+			s.configured = append(s.configured, ag.ConfiguredReplica{
+				Server: to,
+				Mode:   ag.Mode(replicaMode.FindStringSubmatch(batch)[1]),
+			})
 		}
 	case "WITH (AVAILABILITY_MODE":
 		if s.role != ag.RolePrimary {
 			return nil, notPrimary
 		}
-		i := slices.IndexFunc(s.configured, func(c ag.ConfiguredReplica) bool { return c.Server == onServer.FindStringSubmatch(batch)[1] })
+		i := slices.IndexFunc(s.configured, func(c ag.ConfiguredReplica) bool {
+			return c.Server == onServer.FindStringSubmatch(batch)[1]
+		})
 		s.configured[i].Mode = ag.Mode(replicaMode.FindStringSubmatch(batch)[1])
 	case "JOIN WITH":
 		p := s.w.primary()
@@ -433,7 +529,8 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		s.role = ag.RoleSecondary
 	case "OFFLINE":
 		s.role = ag.RoleResolving
-	case "WRITE_LEASE", "GRANT CREATE ANY DATABASE", "SEEDING_MODE = MANUAL", "SEEDING_MODE = AUTOMATIC": // nobody's ends here
+	// nobody's ends here
+	case "WRITE_LEASE", "GRANT CREATE ANY DATABASE", "SEEDING_MODE = MANUAL", "SEEDING_MODE = AUTOMATIC":
 	case "FAILOVER":
 		s.role = ag.RolePrimary
 	default:
@@ -449,13 +546,19 @@ func (w *world) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealOrder) e
 func (w *world) Unpublish(context.Context, ag.Key, string) error { return nil } // nothing is cached here
 
 func (w *world) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.Role, _ bool) error {
-	return w.effect(fmt.Sprintf("label %s %s", replica, role), func() error { w.server(replica).label = role; return nil })
+	return w.effect(fmt.Sprintf("label %s %s", replica, role), func() error {
+		w.server(replica).label = role
+		return nil
+	})
 }
 
 // engine makes a new process.
 func (w *world) engine() *agops.Engine {
 	return agops.NewEngine(agops.Options{
-		Observer: w, Store: w, Clock: w.clock, Identity: "controller/test",
+		Observer: w,
+		Store:    w,
+		Clock:    w.clock,
+		Identity: "controller/test",
 		Executor: agops.SQLExecutor{Servers: w, Managers: w, Kube: w, Clock: w.clock},
 		Setup:    &agops.Setup{Servers: w, Clock: w.clock, Random: func(b []byte) error { return nil }},
 	})

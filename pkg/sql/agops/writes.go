@@ -8,7 +8,13 @@ import (
 // Pass is the report as pkg/sql/decide judges it.
 func (r *Report) Pass() decide.Pass {
 	return decide.Pass{
-		Now: r.Now, Policy: r.Policy, Snapshot: r.Snapshot, Decision: r.Decision, Outcomes: r.Outcomes, Authority: r.Authority, Memory: r.Memory,
+		Now:       r.Now,
+		Policy:    r.Policy,
+		Snapshot:  r.Snapshot,
+		Decision:  r.Decision,
+		Outcomes:  r.Outcomes,
+		Authority: r.Authority,
+		Memory:    r.Memory,
 	}
 }
 

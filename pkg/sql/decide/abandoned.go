@@ -55,7 +55,8 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	case len(unknown) > 0:
 		best := v.withLeastLoss(unknown).Name
 		d.block(ag.ReasonAbandonedHistory, "", best,
-			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, and one may have left %s "+
+			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, "+
+				"and one may have left %s "+
 				"behind. To continue with its history%s", best, v.force(best))
 	case len(abandoned) > 0:
 		d.block(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
@@ -72,7 +73,8 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 }
 
 // recordEarlyForce records the new history if a person has forced the target with T-SQL while the operation still waits
-// for the fence. If the target is lost afterwards, the old primary must not be promoted again as if nothing had happened.
+// for the fence. If the target is lost afterwards, the old primary must not be promoted again as if
+// nothing had happened.
 // It reports whether it has changed the record.
 func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
 	if !isPrimary(target) || contains(v.mayHaveWritten(), target.Name) {
@@ -92,7 +94,8 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 
 // cancelForced ends a forced failover whose target cannot be promoted.
 //
-// The person who has requested it may also have forced the target with T-SQL, for example while the API server was down.
+// The person who has requested it may also have forced the target with T-SQL, for example while the API
+// server was down.
 // A target that responds shows that in its configuration. One that does not respond counts as forced, so that only a
 // person can return to the old history.
 func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
@@ -103,7 +106,8 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 		return v.cancel(d, op, why)
 	}
 
-	why += "; it may have been forced with T-SQL, so the operator forces it when it is back, and promotes no other replica unless you ask"
+	why += "; it may have been forced with T-SQL, so the operator forces it when it is back, " +
+		"and promotes no other replica unless you ask"
 
 	return v.cancelWith(d, op, v.withNewHistoryOn(target), ag.ReasonNoSafeCandidate, why)
 }

@@ -20,10 +20,19 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 		// offered are the replicas for which the block has a command. Without any, the policy forces a replica.
 		offered []string
 	}{
-		"all have followed it":                 {},
-		"only the abandoned history survives":  {leftBehind: []string{"mssql-1", "mssql-2"}, offered: []string{"mssql-1"}},
-		"the Lease was recreated":              {unchecked: []string{"mssql-1", "mssql-2"}, offered: []string{"mssql-1"}},
-		"both histories survive":               {leftBehind: []string{"mssql-1"}, offered: []string{"mssql-2", "mssql-1"}},
+		"all have followed it": {},
+		"only the abandoned history survives": {
+			leftBehind: []string{"mssql-1", "mssql-2"},
+			offered:    []string{"mssql-1"},
+		},
+		"the Lease was recreated": {
+			unchecked: []string{"mssql-1", "mssql-2"},
+			offered:   []string{"mssql-1"},
+		},
+		"both histories survive": {
+			leftBehind: []string{"mssql-1"},
+			offered:    []string{"mssql-2", "mssql-1"},
+		},
 		"only the current history is in reach": {leftBehind: []string{"mssql-1"}, unreachable: "mssql-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -33,7 +42,9 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 			in.Memory.BlockedSince = in.Now.Add(-time.Hour)
 			in.Authority.Stale = tt.leftBehind
 			in.Authority.Notes = &ag.Notes{
-				MayHoldMore: tt.leftBehind, Unchecked: tt.unchecked, Term: ag.Term{Epoch: in.Authority.Epoch, Forced: true},
+				MayHoldMore: tt.leftBehind,
+				Unchecked:   tt.unchecked,
+				Term:        ag.Term{Epoch: in.Authority.Epoch, Forced: true},
 			}
 
 			if r := in.Snapshot.Find(tt.unreachable); r != nil {
@@ -54,7 +65,8 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 				}
 
 				offers := func(b ag.Block) bool {
-					return b.Reason == ag.ReasonAbandonedHistory && strings.Contains(b.Message, v.commands().ForceFailover(replica))
+					return b.Reason == ag.ReasonAbandonedHistory &&
+						strings.Contains(b.Message, v.commands().ForceFailover(replica))
 				}
 				if !slices.ContainsFunc(d.d.Blocks, offers) {
 					t.Errorf("no block has the command for %s: %+v", replica, d.d.Blocks)
@@ -79,7 +91,8 @@ func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
 	}
 }
 
-// Whoever has requested a forced failover may also have sent FORCE with T-SQL, for example while the API server was down.
+// Whoever has requested a forced failover may also have sent FORCE with T-SQL, for example while the API
+// server was down.
 func TestACanceledForcedFailoverCountsItsLostTargetAsPrimary(t *testing.T) {
 	t.Parallel()
 
@@ -96,7 +109,12 @@ func TestACanceledForcedFailoverCountsItsLostTargetAsPrimary(t *testing.T) {
 			t.Parallel()
 
 			// The operation has no time left.
-			op := &ag.Operation{Kind: ag.OperationForced, Phase: ag.PhaseFencing, Target: "mssql-1", RequestID: tt.requestID}
+			op := &ag.Operation{
+				Kind:      ag.OperationForced,
+				Phase:     ag.PhaseFencing,
+				Target:    "mssql-1",
+				RequestID: tt.requestID,
+			}
 
 			in := settledInput(t)
 			in.Authority.Holder = ag.Run{Replica: op.Target, PodUID: "gone", Nonce: "gone"}

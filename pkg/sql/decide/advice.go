@@ -23,7 +23,8 @@ func (v *view) wayOut(q question) string {
 	for _, name := range names {
 		switch r := v.snap.Find(name); {
 		case r != nil && r.Mode == ag.ModeAsynchronous && !reached(r):
-			return fmt.Sprintf("; %s was primary last and is %s: when it is back it can only be forced%s%s", name, modeText(r.Mode), v.force(name), v.lastResort())
+			return fmt.Sprintf("; %s was primary last and is %s: when it is back it can only be forced%s%s",
+				name, modeText(r.Mode), v.force(name), v.lastResort())
 		case r == nil || !reached(r):
 			away = append(away, name)
 		default:
@@ -31,7 +32,10 @@ func (v *view) wayOut(q question) string {
 		}
 	}
 	if t := v.auth.Holder.Replica; len(away) > 0 && !forced && v.forceUnfinished(t) {
-		way := fmt.Sprintf("; the forced failover to %s was interrupted, and continues with data loss when you bring back %s", t, strings.Join(away, " and "))
+		way := fmt.Sprintf(
+			"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
+			t, strings.Join(away, " and "),
+		)
 		if v.forcible(v.snap.Find(t)).none() {
 			way += "; to continue now" + v.force(t)
 		}
@@ -47,7 +51,8 @@ func (v *view) wayOut(q question) string {
 		only = lead + "force a failover"
 	}
 	for i := len(names) - 1; i >= 0; i-- {
-		if r := v.snap.Find(names[i]); v.forcible(r).none() && (r.Mode == ag.ModeAsynchronous || v.answersOwnVolume(r).none()) {
+		if r := v.snap.Find(names[i]); v.forcible(r).none() &&
+			(r.Mode == ag.ModeAsynchronous || v.answersOwnVolume(r).none()) {
 			return only + v.force(names[i])
 		}
 	}
@@ -65,7 +70,8 @@ func (v *view) lastResort() string {
 	return v.saveCopy("; if that is not possible, ")
 }
 
-// saveCopy is the way out when no replica can be forced and one has copies outside the group, as in the middle of a rejoin:
+// saveCopy is the way out when no replica can be forced and one has copies outside the group, as in the
+// middle of a rejoin:
 // these join only under a primary. It returns "" if there is no such replica.
 func (v *view) saveCopy(lead string) string {
 	var copies []string
@@ -84,7 +90,8 @@ func (v *view) saveCopy(lead string) string {
 	if len(copies) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. To move the data to a new group: %s",
+	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
+		"To move the data to a new group: %s",
 		lead, strings.Join(copies, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
 }
 
@@ -115,7 +122,11 @@ func (v *view) fullest() *ag.Replica {
 		}
 		order := -1
 		if best != nil {
-			order = cmp.Or(cmp.Compare(silent(r), silent(best)), cmp.Compare(best.Local.Sequence, r.Local.Sequence), cmp.Compare(suspended(r), suspended(best)))
+			order = cmp.Or(
+				cmp.Compare(silent(r), silent(best)),
+				cmp.Compare(best.Local.Sequence, r.Local.Sequence),
+				cmp.Compare(suspended(r), suspended(best)),
+			)
 		}
 		if order < 0 || (order == 0 && best.Behind(r)) {
 			best = r

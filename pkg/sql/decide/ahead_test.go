@@ -32,7 +32,11 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 			in.Authority.MaybePrimary = nil
 			in.Authority.Rule.K = 0
 			if tt.nominated {
-				in.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "mssql-0"}
+				in.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationFailover,
+					Phase:  ag.PhaseFencing,
+					Target: "mssql-0",
+				}
 			}
 			for i := range in.Policy.Replicas {
 				in.Policy.Replicas[i].Auto = in.Policy.Replicas[i].Name != "mssql-0"

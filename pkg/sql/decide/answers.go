@@ -32,7 +32,8 @@ func (v *view) answers(r *ag.Replica) refusal {
 		return x
 	}
 	if contains(v.auth.Stale, r.Name) && !v.without("stale") {
-		return refuse("R12", "stale: it may have log of a former primary and has not resynchronized with the current one")
+		return refuse("R12",
+			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
 	return refusal{}
 }
@@ -68,7 +69,9 @@ func (v *view) identity(r *ag.Replica) refusal {
 	case l.Sequence <= 0:
 		return refuse("R12", "it has no sequence number: its volume is blank")
 	case l.Sequence < v.recordedSequence(r.Name):
-		return refuse("R12", "its sequence number %d is below %d, which was recorded for it: it was joined to the group again, or its volume was restored",
+		return refuse("R12",
+			"its sequence number %d is below %d, which was recorded for it: it was joined to the group again, "+
+				"or its volume was restored",
 			l.Sequence, v.recordedSequence(r.Name))
 	}
 	return refusal{}

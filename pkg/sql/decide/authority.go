@@ -16,19 +16,22 @@ func ruleAuthority(v *view, d *draft) bool {
 	}
 	primaries := v.primaries()
 	if len(primaries) > 1 {
-		d.block(ag.ReasonAuthorityLost, "R4", "", "%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
+		d.block(ag.ReasonAuthorityLost, "R4", "",
+			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 		return true
 	}
 	var holder *ag.Replica
 	if len(primaries) == 1 {
 		holder = primaries[0]
 		if runOf(holder).Zero() {
-			d.block(ag.ReasonAuthorityLost, "R4", holder.Name, "%s, and the instance manager of the PRIMARY does not respond", why)
+			d.block(ag.ReasonAuthorityLost, "R4", holder.Name,
+				"%s, and the instance manager of the PRIMARY does not respond", why)
 			return true
 		}
 	} else if missing := v.unread(); missing != "" && !v.forcedWithoutRecord() {
 		// No replica is seen as PRIMARY: one that is not seen may be.
-		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.wayWithoutRecord(missing))
+		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s",
+			why, missing, v.wayWithoutRecord(missing))
 		return true
 	}
 	next := v.recreated(holder)
@@ -42,7 +45,10 @@ func ruleAuthority(v *view, d *draft) bool {
 // lists the unknown holder as unfenced, so that the FORCE takes the full wait.
 func (v *view) forcedWithoutRecord() bool {
 	q := v.orderedForce()
-	return q != nil && q.MaxLossSeconds == 0 && v.waitFences() && v.withoutRecord().forcible(v.snap.Find(q.Target)).none()
+	return q != nil &&
+		q.MaxLossSeconds == 0 &&
+		v.waitFences() &&
+		v.withoutRecord().forcible(v.snap.Find(q.Target)).none()
 }
 
 // waitFences: time proves the end of a holder. Proof of death does not exist for one that is not known.
@@ -57,7 +63,8 @@ func (v *view) withoutRecord() *view {
 func (v *view) wayWithoutRecord(missing string) string {
 	way := "; bring back " + missing + ": that unblocks this without data loss"
 	if w := v.withoutRecord(); v.waitFences() && w.fullest() != nil {
-		return way + "; if it cannot come back, make sure that it is stopped and force a failover" + w.force(w.fullest().Name)
+		return way + "; if it cannot come back, make sure that it is stopped and force a failover" +
+			w.force(w.fullest().Name)
 	}
 	return way + "; if its volume is lost, start it with an empty one"
 }
@@ -76,8 +83,10 @@ func (v *view) lost() string {
 			continue
 		}
 		if m.HighestEpoch > v.auth.Epoch || m.HighestRule > v.auth.Rule.Number {
-			return fmt.Sprintf("the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
-				v.auth.Epoch, v.auth.Rule.Number, v.snap.Replicas[i].Name, m.HighestEpoch, m.HighestRule)
+			return fmt.Sprintf(
+				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
+				v.auth.Epoch, v.auth.Rule.Number, v.snap.Replicas[i].Name, m.HighestEpoch, m.HighestRule,
+			)
 		}
 	}
 	return v.restored()
@@ -91,7 +100,8 @@ func (v *view) restored() string {
 	if v.auth.Swaps <= 0 || v.auth.Swaps >= seen || v.without("R4") || v.without("R4 swaps") {
 		return ""
 	}
-	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen", v.auth.Swaps, seen)
+	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen",
+		v.auth.Swaps, seen)
 }
 
 func (v *view) primaries() []*ag.Replica {
@@ -117,7 +127,13 @@ func (v *view) unread() string {
 // recreated is the new record for the observed PRIMARY or, when every replica says
 // that it is none, without a holder: then all of them must answer before one is promoted.
 func (v *view) recreated(holder *ag.Replica) ag.Authority {
-	next := ag.Authority{Exists: true, Version: v.auth.Version, AGUID: v.pol.UID, Epoch: v.auth.Epoch, NoWriteLease: v.auth.NoWriteLease}
+	next := ag.Authority{
+		Exists:       true,
+		Version:      v.auth.Version,
+		AGUID:        v.pol.UID,
+		Epoch:        v.auth.Epoch,
+		NoWriteLease: v.auth.NoWriteLease,
+	}
 	next.Rule.Number = v.auth.Rule.Number
 	next.Swaps = max(v.auth.Swaps, v.snap.HighestSwaps(), v.in.Memory.Swaps)
 	for i := range v.snap.Replicas {
@@ -139,7 +155,9 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 	}
 	next.Epoch++
 	next.Rule.Number++
-	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool { return v.hasLost() && (holder == nil || r.Name != holder.Name) })
+	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
+		return v.hasLost() && (holder == nil || r.Name != holder.Name)
+	})
 	if holder != nil {
 		next.Holder = runOf(holder)
 		next.LastPrimary = holder.Name

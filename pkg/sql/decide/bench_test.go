@@ -24,16 +24,22 @@ func BenchmarkDecide(b *testing.B) {
 			play func(*world)
 		}{
 			{name: "all is well", play: func(w *world) { w.runQuietly(10 * time.Second) }},
-			{name: "the primary is dead", play: func(w *world) {
-				w.runQuietly(10 * time.Second)
-				w.kill(w.servers[0], -1)
-				w.step()
-			}},
-			{name: "a replica is down", play: func(w *world) {
-				w.runQuietly(10 * time.Second)
-				w.kill(w.servers[2], 15*time.Second)
-				w.runQuietly(20 * time.Second)
-			}},
+			{
+				name: "the primary is dead",
+				play: func(w *world) {
+					w.runQuietly(10 * time.Second)
+					w.kill(w.servers[0], -1)
+					w.step()
+				},
+			},
+			{
+				name: "a replica is down",
+				play: func(w *world) {
+					w.runQuietly(10 * time.Second)
+					w.kill(w.servers[2], 15*time.Second)
+					w.runQuietly(20 * time.Second)
+				},
+			},
 		} {
 			b.Run(fmt.Sprintf("%d replicas/%s", size.replicas, at.name), func(b *testing.B) {
 				w := size.make()

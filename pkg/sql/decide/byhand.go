@@ -18,7 +18,11 @@ import (
 // writes. Its number before is what tells later whether it was complete.
 func (v *view) beyond(r *ag.Replica) bool {
 	p := v.primary()
-	return p != nil && v.auth.Operation == nil && v.pol.External && r.Name != p.Name && r.Local.Sequence > p.Local.Sequence
+	return p != nil &&
+		v.auth.Operation == nil &&
+		v.pol.External &&
+		r.Name != p.Name &&
+		r.Local.Sequence > p.Local.Sequence
 }
 
 // laterPromotion: it says PRIMARY, or did, in a promotion that the record does not know, on
@@ -72,7 +76,9 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 	for _, r := range strays {
 		if _, entered := v.byHand(r.Name); entered || v.laterPromotion(r) {
 			if len(strays) > 1 {
-				d.block(ag.ReasonTwoPrimaries, "", r.Name, "%d replicas report PRIMARY without the Lease, one of them in a later promotion: take the wrong one offline manually", len(strays))
+				d.block(ag.ReasonTwoPrimaries, "", r.Name,
+					"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
+						"take the wrong one offline manually", len(strays))
 				return true, true
 			}
 			x = r
@@ -84,7 +90,8 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 	}
 	if _, entered := v.byHand(x.Name); !entered {
 		v.enterByHand(d, x, "was promoted manually, in a later promotion than that of "+v.auth.Holder.Replica)
-		d.event(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease", x.Name, v.auth.Holder.Replica)
+		d.event(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
+			x.Name, v.auth.Holder.Replica)
 		return true, true
 	}
 	if op := v.auth.Operation; op != nil {
@@ -93,7 +100,11 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 			return v.cancel(d, op, x.Name+" was promoted manually"), true
 		case ag.PhaseFencing:
 			// The election chooses again, and its number is the highest.
-			d.do(ag.TakeOffline{Replica: x.Name, Why: "it was promoted manually while another replica is being promoted", Guard: ag.Guard{Role: ag.RolePrimary}})
+			d.do(ag.TakeOffline{
+				Replica: x.Name,
+				Why:     "it was promoted manually while another replica is being promoted",
+				Guard:   ag.Guard{Role: ag.RolePrimary},
+			})
 			d.soon("%s to be offline", x.Name)
 			return true, true
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
@@ -101,7 +112,8 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 		return false, true
 	}
 	if st != holderWriting {
-		d.block(ag.ReasonPrimaryNotFollowed, "R9", x.Name, "it was promoted manually while %s holds the Lease: %s", v.auth.Holder.Replica, reachText(v.holder()))
+		d.block(ag.ReasonPrimaryNotFollowed, "R9", x.Name, "it was promoted manually while %s holds the Lease: %s",
+			v.auth.Holder.Replica, reachText(v.holder()))
 		return false, true
 	}
 	return v.overtake(d, x), true
@@ -217,7 +229,9 @@ func (v *view) settleByHand(d *draft) bool {
 		return false
 	}
 	if x := v.wasByHand(); x != nil {
-		v.enterByHand(d, x, "was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+v.auth.Holder.Replica)
+		v.enterByHand(d, x,
+			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
+				v.auth.Holder.Replica)
 		return true
 	}
 	for _, e := range v.auth.ByHand {
@@ -229,9 +243,12 @@ func (v *view) settleByHand(d *draft) bool {
 		if why == "" {
 			return v.overtake(d, x)
 		}
-		d.find(x.Name, ag.SymptomNone, "it was promoted manually, and may have commits that %s lacks: %s", v.auth.Holder.Replica, why)
+		d.find(x.Name, ag.SymptomNone, "it was promoted manually, and may have commits that %s lacks: %s",
+			v.auth.Holder.Replica, why)
 		if v.contested(x) || v.deserted(v.holder()) {
-			d.block(ag.ReasonTwoPrimaries, "R12", x.Name, "it was promoted manually, and following %s would discard commits that it may have acknowledged (%s): %s",
+			d.block(ag.ReasonTwoPrimaries, "R12", x.Name,
+				"it was promoted manually, and following %s would discard commits that it may have "+
+					"acknowledged (%s): %s",
 				v.auth.Holder.Replica, why, v.choose(x.Name, v.auth.Holder.Replica))
 		}
 	}
@@ -241,17 +258,23 @@ func (v *view) settleByHand(d *draft) bool {
 // choose is what a person does about two that may each have acknowledged what the other lacks.
 func (v *view) choose(x, other string) string {
 	if r := v.snap.Find(x); reached(r) && !v.forcible(r).none() && v.forcible(v.snap.Find(other)).none() {
-		return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s", x, v.forcible(r).why, other, x, v.commands().ForceFailover(other))
+		return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
+			x, v.forcible(r).why, other, x, v.commands().ForceFailover(other))
 	}
 	if !reached(v.snap.Find(other)) {
 		other += " when it is back"
 	}
-	return "choose which replica to keep; commits that only the other one has are lost: " + advice.OrTo(v.commands().ForceFailover(x), other)
+	return "choose which replica to keep; commits that only the other one has are lost: " +
+		advice.OrTo(v.commands().ForceFailover(x), other)
 }
 
 // refuseUntilChosen is a refusal that a person ends with a forced failover to one of two replicas.
 func (v *view) refuseUntilChosen(x, other, format string, args ...any) refusal {
-	return refusal{rule: "R12", why: fmt.Sprintf(format, args...) + ": " + v.choose(x, other), offers: []string{x, other}}
+	return refusal{
+		rule:   "R12",
+		why:    fmt.Sprintf(format, args...) + ": " + v.choose(x, other),
+		offers: []string{x, other},
+	}
 }
 
 // contested: a person's choice whose number does not tell its promotion apart, and that
@@ -271,15 +294,22 @@ func (v *view) overtake(d *draft, x *ag.Replica) bool {
 	switch {
 	case why == "":
 		v.demote(d, p, x.Name+" was promoted manually, and its secondaries follow it")
-		d.event(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline", x.Name, p.Name)
+		d.event(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
+			x.Name, p.Name)
 		return true
 	case p.Local.Sequence > e.Before && !v.wroteNothingWithout(x, p.Name, e):
-		d.block(ag.ReasonTwoPrimaries, "R12", x.Name, "it was promoted manually, and %s: it is taken offline, and what it has acknowledged is on it alone", why)
-		d.do(ag.TakeOffline{Replica: x.Name, Why: "it is PRIMARY without the Lease", Guard: ag.Guard{Role: ag.RolePrimary}})
+		d.block(ag.ReasonTwoPrimaries, "R12", x.Name,
+			"it was promoted manually, and %s: it is taken offline, and what it has acknowledged is on it alone", why)
+		d.do(ag.TakeOffline{
+			Replica: x.Name,
+			Why:     "it is PRIMARY without the Lease",
+			Guard:   ag.Guard{Role: ag.RolePrimary},
+		})
 		d.soon("%s to be offline", x.Name)
 		return true
 	}
-	d.block(ag.ReasonTwoPrimaries, "R13", x.Name, "it was promoted manually beside %s, which holds the Lease, and is not followed: %s", p.Name, why)
+	d.block(ag.ReasonTwoPrimaries, "R13", x.Name,
+		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", p.Name, why)
 	d.soon("the secondaries to follow one of them")
 	return true
 }
@@ -298,7 +328,8 @@ func (v *view) notOvertaken(x *ag.Replica, e ag.ByHand) string {
 	case runOf(x).Zero():
 		return "its instance manager does not answer"
 	case (e.Before == 0 || p.Local.Sequence != e.Before) && !v.wroteNothingWithout(x, p.Name, e):
-		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)", p.Name, p.Local.Sequence, x.Name, e.Before)
+		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
+			p.Name, p.Local.Sequence, x.Name, e.Before)
 	}
 	ns := len(v.auth.Rule.Set)
 	need := max(min(ns-int(v.auth.Rule.K), ns-1), 1)
@@ -333,7 +364,9 @@ func (v *view) disputed() refusal {
 		x := v.snap.Find(e.Replica)
 		last := v.snap.Find(v.auth.LastPrimary)
 		if target := v.besideTarget(x, e); target != "" {
-			return v.refuseUntilChosen(e.Replica, target, "%s was promoted manually while %s was being promoted, which may have acknowledged commits that it lacks",
+			return v.refuseUntilChosen(e.Replica, target,
+				"%s was promoted manually while %s was being promoted, which may have acknowledged "+
+					"commits that it lacks",
 				e.Replica, target)
 		}
 		if e.Replica == v.auth.LastPrimary {
@@ -341,19 +374,29 @@ func (v *view) disputed() refusal {
 		}
 		switch {
 		case !v.answersOwnVolume(x).none():
-			return refuse("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s", e.Replica, v.answersOwnVolume(x).why)
+			return refuse("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
+				e.Replica, v.answersOwnVolume(x).why)
 		case v.deadLast() && e.Before >= v.recordedSequence(v.auth.LastPrimary) && !e.Unordered:
 		case isPrimary(last):
 			return refuse("R12", "%s was promoted manually beside %s, which is PRIMARY", e.Replica, v.auth.LastPrimary)
-		case v.answers(last).none() && e.Unordered && last.Local.Sequence >= x.Local.Sequence && !v.followed(last, x, e):
-			return v.refuseUntilChosen(e.Replica, v.auth.LastPrimary, "%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which is the later one",
+		case v.answers(last).none() &&
+			e.Unordered &&
+			last.Local.Sequence >= x.Local.Sequence &&
+			!v.followed(last, x, e):
+			return v.refuseUntilChosen(e.Replica, v.auth.LastPrimary,
+				"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
+					"is the later one",
 				e.Replica, v.auth.LastPrimary, x.Local.Sequence, last.Local.Sequence)
 		case v.wroteNothingWithout(x, v.auth.LastPrimary, e):
 		case !v.answersOwnVolume(last).none():
-			return refuse("R12", "%s was promoted manually beside %s, which must respond first, because it may have continued to write: %s", e.Replica, v.auth.LastPrimary, v.answersOwnVolume(last).why)
+			return refuse("R12",
+				"%s was promoted manually beside %s, which must respond first, "+
+					"because it may have continued to write: %s",
+				e.Replica, v.auth.LastPrimary, v.answersOwnVolume(last).why)
 		case v.followed(last, x, e):
 		case e.Before == 0 || last.Local.Sequence != e.Before:
-			return v.refuseUntilChosen(e.Replica, v.auth.LastPrimary, "%s was promoted manually beside %s, and each may have acknowledged what the other lacks%s",
+			return v.refuseUntilChosen(e.Replica, v.auth.LastPrimary,
+				"%s was promoted manually beside %s, and each may have acknowledged what the other lacks%s",
 				e.Replica, v.auth.LastPrimary, v.witnesses(x, v.auth.LastPrimary))
 		}
 	}
@@ -403,7 +446,9 @@ func later(x *ag.Replica, e ag.ByHand) bool { return x.Local.Sequence>>32 > e.Be
 func (v *view) mayHaveHelped(x *ag.Replica, h string, e ag.ByHand) []string {
 	var names []string
 	for _, name := range v.auth.Rule.Names() {
-		if z := v.snap.Find(name); name != h && name != x.Name && (!v.answersOwnVolume(z).none() || z.Local.Sequence > e.Before) {
+		if z := v.snap.Find(name); name != h &&
+			name != x.Name &&
+			(!v.answersOwnVolume(z).none() || z.Local.Sequence > e.Before) {
 			names = append(names, name)
 		}
 	}
@@ -415,7 +460,8 @@ func (v *view) witnesses(x *ag.Replica, h string) string {
 	s := ""
 	for _, name := range v.auth.Rule.Names() {
 		if z := v.snap.Find(name); name != h && name != x.Name && !v.answersOwnVolume(z).none() {
-			s += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)", name, v.answersOwnVolume(z).why)
+			s += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)",
+				name, v.answersOwnVolume(z).why)
 		}
 	}
 	return s
@@ -428,7 +474,9 @@ func (v *view) followed(last, x *ag.Replica, e ag.ByHand) bool {
 		return false
 	}
 	for _, db := range x.Local.Databases {
-		if o := database(last.Local.Databases, db.Name); o == nil || db.RecoveryFork == "" || o.RecoveryFork != db.RecoveryFork {
+		if o := database(last.Local.Databases, db.Name); o == nil ||
+			db.RecoveryFork == "" ||
+			o.RecoveryFork != db.RecoveryFork {
 			return false
 		}
 	}
@@ -437,7 +485,9 @@ func (v *view) followed(last, x *ag.Replica, e ag.ByHand) bool {
 
 // deadLast: the last primary is the holder, and its run is proven dead.
 func (v *view) deadLast() bool {
-	return v.auth.Holder.Replica == v.auth.LastPrimary && v.dead(v.auth.Holder) != "" && !reached(v.snap.Find(v.auth.LastPrimary))
+	return v.auth.Holder.Replica == v.auth.LastPrimary &&
+		v.dead(v.auth.Holder) != "" &&
+		!reached(v.snap.Find(v.auth.LastPrimary))
 }
 
 // openByHand: a person's choice may still be ahead of the primary, whose number must then

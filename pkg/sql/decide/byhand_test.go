@@ -8,8 +8,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A person's FAILOVER was over before it was seen: its replica was taken offline, and does not say that it was the primary.
-// Two have the configuration of that promotion. A third, which did not follow, must tell that it was not promoted itself.
+// A person's FAILOVER was over before it was seen: its replica was taken offline, and does not say that
+// it was the primary.
+// Two have the configuration of that promotion. A third, which did not follow, must tell that it was not
+// promoted itself.
 func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
@@ -17,13 +19,19 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 		want   string
 	}{
 		"it has an earlier configuration": {change: func(_, _ *ag.Replica) {}, want: "mssql-1"},
-		"it does not answer":              {change: func(other, _ *ag.Replica) { other.Local.Reach = ag.ReachTimeout }, want: ""},
-		"it has another volume":           {change: func(other, _ *ag.Replica) { other.Pod.PVCUID = "new" }, want: ""},
-		"the primary wrote without one": {change: func(_, found *ag.Replica) {
-			for i := range found.Remote.Databases {
-				found.Remote.Databases[i].FailoverReady = false
-			}
-		}, want: ""},
+		"it does not answer": {
+			change: func(other, _ *ag.Replica) { other.Local.Reach = ag.ReachTimeout },
+			want:   "",
+		},
+		"it has another volume": {change: func(other, _ *ag.Replica) { other.Pod.PVCUID = "new" }, want: ""},
+		"the primary wrote without one": {
+			change: func(_, found *ag.Replica) {
+				for i := range found.Remote.Databases {
+					found.Remote.Databases[i].FailoverReady = false
+				}
+			},
+			want: "",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -60,12 +68,21 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		change   func(old, target *ag.Replica)
 		disputed bool
 	}{
-		"it has no more":  {change: func(_, _ *ag.Replica) {}, disputed: false},
-		"it is silent":    {change: func(_, target *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} }, disputed: true},
-		"it has more log": {change: func(old, _ *ag.Replica) { old.Local.Databases[0].HardenedLSN = "1" }, disputed: true},
-		"it was a FORCE": {change: func(old, target *ag.Replica) {
-			old.Local.Databases[0].RecoveryFork, target.Local.Databases[0].RecoveryFork = "new", "old"
-		}, disputed: true},
+		"it has no more": {change: func(_, _ *ag.Replica) {}, disputed: false},
+		"it is silent": {
+			change:   func(_, target *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} },
+			disputed: true,
+		},
+		"it has more log": {
+			change:   func(old, _ *ag.Replica) { old.Local.Databases[0].HardenedLSN = "1" },
+			disputed: true,
+		},
+		"it was a FORCE": {
+			change: func(old, target *ag.Replica) {
+				old.Local.Databases[0].RecoveryFork, target.Local.Databases[0].RecoveryFork = "new", "old"
+			},
+			disputed: true,
+		},
 	} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
@@ -110,14 +127,18 @@ func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 	}
 }
 
-// A replica that has missed one promotion is forced unseen: its number is then of the same promotion as the last primary's.
+// A replica that has missed one promotion is forced unseen: its number is then of the same promotion as
+// the last primary's.
 func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 	t.Parallel()
 	for named, blocked := range map[string]bool{"mssql-0": false, "mssql-1": true} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
 		before := r[1].Local.Sequence
-		in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-0", Sequence: before + 1<<32}, {Replica: "mssql-1", Sequence: before}}
+		in.Authority.Sequences = []ag.ReplicaSequence{
+			{Replica: "mssql-0", Sequence: before + 1<<32},
+			{Replica: "mssql-1", Sequence: before},
+		}
 		r[0].Local = ag.Local{Reach: ag.ReachTimeout}
 		r[1].Local.Sequence, r[1].Local.PrimaryName = before+1<<32, named
 		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
@@ -140,13 +161,15 @@ func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
 			r[1].Local.Databases[0].FailoverReady = !aside
 			in.Authority = swapped(t, Decide(in))
 			r[0].Local = ag.Local{Reach: ag.ReachTimeout}
-			r[1].Local.Sequence, r[1].Local.PrimaryName, r[1].Local.Databases[0].FailoverReady = r[1].Local.Sequence+1<<32, "mssql-1", true
+			r[1].Local.Sequence, r[1].Local.PrimaryName, r[1].Local.Databases[0].FailoverReady = r[1].Local.Sequence+
+				1<<32, "mssql-1", true
 			if seen {
 				r[1].Local.Role = ag.RolePrimary
 				in.Authority = swapped(t, Decide(in))
 			}
 			r[1].Local.Role = ag.RoleResolving
-			if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != aside || b.winner == "mssql-1" == aside {
+			if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != aside ||
+				b.winner == "mssql-1" == aside {
 				t.Errorf("seen PRIMARY: %t, stepped aside: %t: elected %q: %s", seen, aside, b.winner, b.why)
 			}
 		}
@@ -164,8 +187,16 @@ func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
 		noted  bool
 	}{
 		{what: "it steps aside", change: func() { r[1].Local.Databases[0].FailoverReady = false }, noted: true},
-		{what: "it stops", change: func() { r[1].Local = ag.Local{Reach: ag.ReachTimeout}; r[0].Local.Sequence++ }, noted: true},
-		{what: "it is back", change: func() { r[1].Local = local; r[1].Local.Databases[0].FailoverReady = true }, noted: false},
+		{
+			what:   "it stops",
+			change: func() { r[1].Local = ag.Local{Reach: ag.ReachTimeout}; r[0].Local.Sequence++ },
+			noted:  true,
+		},
+		{
+			what:   "it is back",
+			change: func() { r[1].Local = local; r[1].Local.Databases[0].FailoverReady = true },
+			noted:  false,
+		},
 	} {
 		step.change()
 		in.Authority = swapped(t, Decide(in))

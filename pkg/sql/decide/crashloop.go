@@ -18,22 +18,34 @@ func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 		return 0
 	}
 	last := m.History[0]
-	if last.Kind != ag.ChangeAutomatic || last.RequestID != "" || last.Epoch != v.auth.Epoch || elapsed(last.CompletedAt, m.HeadlessSince) >= v.pol.MinBetween {
+	if last.Kind != ag.ChangeAutomatic ||
+		last.RequestID != "" ||
+		last.Epoch != v.auth.Epoch ||
+		elapsed(last.CompletedAt, m.HeadlessSince) >= v.pol.MinBetween {
 		return 0
 	}
-	return v.pol.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs() // a clock that was set back must not prolong it without bound
+	// a clock that was set back must not prolong it without bound
+	return v.pol.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
 }
 
-// restartsInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may be primary again.
+// restartsInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may
+// be primary again.
 func (v *view) restartsInPlace() bool {
 	h := v.holder()
 	run := v.auth.Holder
-	if h == nil || v.standing() != holderDead || h.Pod.UID != run.PodUID || h.Pod.Terminating || h.Pod.NodeDraining || h.Pod.VolumeLoss != "" {
+	if h == nil ||
+		v.standing() != holderDead ||
+		h.Pod.UID != run.PodUID ||
+		h.Pod.Terminating ||
+		h.Pod.NodeDraining ||
+		h.Pod.VolumeLoss != "" {
 		return false
 	}
 	// A node that is up refuses connections to a container that is down.
 	silent := h.Local.Reach == ag.ReachTimeout && h.Manager.Reach == ag.ReachTimeout
-	lost := slices.ContainsFunc(v.snap.Nodes, func(n ag.Node) bool { return n.Name == run.Node && (!n.Ready || n.Ended(run) != "") })
+	lost := slices.ContainsFunc(v.snap.Nodes, func(n ag.Node) bool {
+		return n.Name == run.Node && (!n.Ready || n.Ended(run) != "")
+	})
 	return !silent && !lost && h.Auto && !h.Fenced && !v.pol.Leaves(h.Name) && lostDatabase(h) == ""
 }
 
@@ -47,7 +59,9 @@ func (v *view) awaitRestart(d *draft, cause string, left time.Duration) bool {
 		v.blockBallot(d, b)
 		next = ""
 	}
-	d.block(ag.ReasonCrashLoopDelay, "", name, "it crashed within %s after its promotion, and has until %s to restart and take its role again (crashLoopDelaySeconds)%s",
+	d.block(ag.ReasonCrashLoopDelay, "", name,
+		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
+			"(crashLoopDelaySeconds)%s",
 		humanize.Duration(v.pol.MinBetween), humanize.RFC3339(v.now.Add(left)), next)
 	d.wait(left, "%s to restart", name)
 	return true

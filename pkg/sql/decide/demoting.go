@@ -10,12 +10,23 @@ import (
 
 // startSwitchover is the one path of every planned move: the operation is recorded, the
 // label goes, the primary is taken offline.
-func (v *view) startSwitchover(d *draft, kind ag.OperationKind, target, cause string, limit time.Duration, req *ag.Request) bool {
+func (v *view) startSwitchover(
+	d *draft,
+	kind ag.OperationKind,
+	target, cause string,
+	limit time.Duration,
+	req *ag.Request,
+) bool {
 	p := v.holder()
 	next := v.auth.Clone()
 	next.Operation = v.newOperation(kind, ag.PhaseDemoting, p.Name, target, cause, limit, req)
-	d.do(ag.Swap{Next: next, Why: fmt.Sprintf("%s from %s to %s: %s", kind, p.Name, target, cause), Result: v.running(next.Operation)})
-	d.event(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s", p.Name, target, cause, outsideGroup(p))
+	d.do(ag.Swap{
+		Next:   next,
+		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, p.Name, target, cause),
+		Result: v.running(next.Operation),
+	})
+	d.event(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
+		p.Name, target, cause, outsideGroup(p))
 	v.demote(d, p, "planned move to "+target)
 	return true
 }
@@ -101,7 +112,8 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 		f := v.statement(op, &next, p)
 		d.do(ag.Swap{Next: next, Why: why + "; " + p.Name + " is promoted again"})
 		d.do(f)
-		d.event(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again", op.Target, why, p.Name)
+		d.event(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
+			op.Target, why, p.Name)
 		d.soon("%s to become PRIMARY", p.Name)
 		return true
 	}
@@ -111,7 +123,8 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 	next := v.grant(grant{to: t, previous: ag.ProofDemoted, planned: true})
 	next.Unfenced, next.Rule = nil, v.weaker(t)
 	next.MaybePrimary = append(less(next.MaybePrimary, t.Name), t.Name)
-	next.Operation = v.step(op, ag.PhasePromoting, "%s is offline; %s has every commit (configuration %d); promoting %s", p.Name, t.Name, t.Local.Sequence, t.Name)
+	next.Operation = v.step(op, ag.PhasePromoting,
+		"%s is offline; %s has every commit (configuration %d); promoting %s", p.Name, t.Name, t.Local.Sequence, t.Name)
 	next.Operation.Before = v.before(op, t)
 	d.do(v.seal(t, next.Epoch, false))
 	d.do(ag.Swap{Next: next, Why: p.Name + " is offline and " + t.Name + " has every commit"})
@@ -200,7 +213,8 @@ func (v *view) incomplete(t, p *ag.Replica) string {
 		return ""
 	}
 	if t.Local.Sequence != p.Local.Sequence {
-		return fmt.Sprintf("R20: the sequence number of %s is %d, that of %s is %d", t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
+		return fmt.Sprintf("R20: the sequence number of %s is %d, that of %s is %d",
+			t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
 	}
 	if t.Behind(p) && !(v.readOffline() && v.holdsAcknowledged(t, p)) {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, p.Name)
@@ -282,7 +296,9 @@ func notSynchronizedWith(p, t *ag.Replica) refusal {
 	case !t.Remote.Connected:
 		return refuse("R12", "it is not connected to the primary")
 	case len(t.Remote.Databases) == 0 && hasDatabases(p):
-		return refuse("R12", "the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and 2019 CU24 hide them; a later update shows them")
+		return refuse("R12",
+			"the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and "+
+				"2019 CU24 hide them; a later update shows them")
 	}
 	for _, db := range t.Remote.Databases {
 		if db.Sync != ag.SyncSynchronized {

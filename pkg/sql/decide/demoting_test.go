@@ -23,8 +23,15 @@ func TestThePromotionOfTheOldPrimaryWaitsForEarlierHolders(t *testing.T) {
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
-			in.Authority.Operation = &ag.Operation{ID: "move", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, From: "mssql-0",
-				Target: target, StartedAt: in.Now, Deadline: in.Now.Add(time.Minute)}
+			in.Authority.Operation = &ag.Operation{
+				ID:        "move",
+				Kind:      ag.OperationSwitchover,
+				Phase:     ag.PhaseDemoting,
+				From:      "mssql-0",
+				Target:    target,
+				StartedAt: in.Now,
+				Deadline:  in.Now.Add(time.Minute),
+			}
 			promotes := func() bool {
 				for _, a := range Decide(in).Actions {
 					if _, is := a.(ag.Promote); is {
@@ -36,7 +43,11 @@ func TestThePromotionOfTheOldPrimaryWaitsForEarlierHolders(t *testing.T) {
 			if !promotes() {
 				t.Fatal("it is not promoted again although nobody is unfenced")
 			}
-			in.Authority.Unfenced = []ag.Grant{{Epoch: 0, Run: ag.Run{Replica: "mssql-2", PodUID: w.servers[2].podUID, Nonce: w.servers[2].mgr.Self.Nonce}, Promoted: true}}
+			in.Authority.Unfenced = []ag.Grant{{
+				Epoch:    0,
+				Run:      ag.Run{Replica: "mssql-2", PodUID: w.servers[2].podUID, Nonce: w.servers[2].mgr.Self.Nonce},
+				Promoted: true,
+			}}
 			if promotes() {
 				t.Error("FAILOVER although an earlier holder is not fenced")
 			}
@@ -47,7 +58,10 @@ func TestThePromotionOfTheOldPrimaryWaitsForEarlierHolders(t *testing.T) {
 func TestAnUnfitTargetIsReplacedOnlyIfTheOperatorChoseIt(t *testing.T) {
 	t.Parallel()
 
-	for kind, want := range map[ag.OperationKind]string{ag.OperationHandover: "mssql-2", ag.OperationSwitchover: "mssql-0"} {
+	for kind, want := range map[ag.OperationKind]string{
+		ag.OperationHandover:   "mssql-2",
+		ag.OperationSwitchover: "mssql-0",
+	} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
 
@@ -63,8 +77,13 @@ func TestAnUnfitTargetIsReplacedOnlyIfTheOperatorChoseIt(t *testing.T) {
 
 			in.Snapshot.Find("mssql-0").Fenced = true
 			in.Authority.Operation = &ag.Operation{
-				ID: "move", Kind: kind, Phase: ag.PhaseDemoting, From: "mssql-0", Target: "mssql-1",
-				StartedAt: in.Now, Deadline: in.Now.Add(time.Minute),
+				ID:        "move",
+				Kind:      kind,
+				Phase:     ag.PhaseDemoting,
+				From:      "mssql-0",
+				Target:    "mssql-1",
+				StartedAt: in.Now,
+				Deadline:  in.Now.Add(time.Minute),
 			}
 
 			got := ""

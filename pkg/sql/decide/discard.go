@@ -14,13 +14,16 @@ func (v *view) needed(r, p *ag.Replica) string {
 	switch {
 	case v.without("I4"):
 	case v.mayHoldMore(r):
-		return fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s alone. When you need nothing on it: %s",
+		return fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s alone. "+
+			"When you need nothing on it: %s",
 			r.Name, v.commands().Reinit(r.Name))
 	case r.Mode == ag.ModeConfigurationOnly && r.Local.Sequence <= v.recordedSequence(r.Name):
 		// A witness has no data, and its sequence number is recorded. It is ahead only because of a forced failover.
 	case repair.Ahead(r, p) && !v.explained(r) && !v.wroteNothing(r, p):
-		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, the primary's %d): it may have been promoted manually, and hold what the primary does not. "+
-			"If you need nothing on it: %s. To keep it instead%s", r.Local.Sequence, p.Local.Sequence, v.commands().Reinit(r.Name), v.force(r.Name))
+		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+
+			"the primary's %d): it may have been promoted manually, and hold what the primary does not. "+
+			"If you need nothing on it: %s. To keep it instead%s",
+			r.Local.Sequence, p.Local.Sequence, v.commands().Reinit(r.Name), v.force(r.Name))
 	}
 	return ""
 }
@@ -46,12 +49,16 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 	cleared := 0
 	for _, name := range v.auth.Rule.Names() {
 		z := v.snap.Find(name)
-		if name == p.Name && p.Local.Sequence>>32 > 0 && p.Local.Sequence < r.Local.Sequence && v.answersOwnVolume(z).none() {
+		if name == p.Name &&
+			p.Local.Sequence>>32 > 0 &&
+			p.Local.Sequence < r.Local.Sequence &&
+			v.answersOwnVolume(z).none() {
 			continue
 		}
 		switch {
 		case name == r.Name:
-		case !v.answersOwnVolume(z).none() || (z.Local.Sequence>>32 >= r.Local.Sequence>>32 && z.Local.Sequence > before):
+		case !v.answersOwnVolume(z).none() ||
+			(z.Local.Sequence>>32 >= r.Local.Sequence>>32 && z.Local.Sequence > before):
 			followers++
 		default:
 			cleared++
@@ -76,5 +83,9 @@ func (v *view) neededBy(r, p *ag.Replica) bool {
 		}
 	}
 	others = max(others, len(v.auth.Rule.Set)) - 1
-	return r.Mode == ag.ModeSynchronous && member && others > 0 && int(r.Local.RequiredToCommit) >= others && v.answersOwnVolume(p).none()
+	return r.Mode == ag.ModeSynchronous &&
+		member &&
+		others > 0 &&
+		int(r.Local.RequiredToCommit) >= others &&
+		v.answersOwnVolume(p).none()
 }

@@ -24,17 +24,62 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 		stale   []string
 		want    bool
 	}{
-		"noted, and the history is lost":                     {notes: listed, history: nil, stale: nil, want: false},
-		"noted, after another, planned move":                 {notes: listed, history: []ag.RoleChange{planned, forced}, stale: nil, want: false},
-		"not noted":                                          {notes: &ag.Notes{Term: ag.Term{Epoch: 1}}, history: []ag.RoleChange{forced}, stale: []string{"mssql-0"}, want: true},
-		"no notes: the former primary after FORCE":           {notes: nil, history: []ag.RoleChange{forced}, stale: []string{"mssql-0"}, want: false},
-		"no notes: the same after another, planned move":     {notes: nil, history: []ag.RoleChange{planned, forced}, stale: []string{"mssql-0"}, want: false},
-		"no notes: once it has caught up":                    {notes: nil, history: []ag.RoleChange{forced}, stale: nil, want: true},
-		"no notes: after FORCE of the last primary":          {notes: nil, history: []ag.RoleChange{onto}, stale: []string{"mssql-0"}, want: true},
-		"no notes: a stale replica where nothing was forced": {notes: nil, history: []ag.RoleChange{planned}, stale: []string{"mssql-0"}, want: true},
-		"no notes: a FORCE may be too long ago":              {notes: nil, history: slices.Repeat([]ag.RoleChange{planned}, 10), stale: []string{"mssql-0"}, want: false},
-		"no notes, and roles never changed":                  {notes: nil, history: nil, stale: nil, want: true},
-		"notes of an earlier grant":                          {notes: earlier, history: []ag.RoleChange{forced}, stale: []string{"mssql-0"}, want: false},
+		"noted, and the history is lost": {notes: listed, history: nil, stale: nil, want: false},
+		"noted, after another, planned move": {
+			notes:   listed,
+			history: []ag.RoleChange{planned, forced},
+			stale:   nil,
+			want:    false,
+		},
+		"not noted": {
+			notes:   &ag.Notes{Term: ag.Term{Epoch: 1}},
+			history: []ag.RoleChange{forced},
+			stale:   []string{"mssql-0"},
+			want:    true,
+		},
+		"no notes: the former primary after FORCE": {
+			notes:   nil,
+			history: []ag.RoleChange{forced},
+			stale:   []string{"mssql-0"},
+			want:    false,
+		},
+		"no notes: the same after another, planned move": {
+			notes:   nil,
+			history: []ag.RoleChange{planned, forced},
+			stale:   []string{"mssql-0"},
+			want:    false,
+		},
+		"no notes: once it has caught up": {
+			notes:   nil,
+			history: []ag.RoleChange{forced},
+			stale:   nil,
+			want:    true,
+		},
+		"no notes: after FORCE of the last primary": {
+			notes:   nil,
+			history: []ag.RoleChange{onto},
+			stale:   []string{"mssql-0"},
+			want:    true,
+		},
+		"no notes: a stale replica where nothing was forced": {
+			notes:   nil,
+			history: []ag.RoleChange{planned},
+			stale:   []string{"mssql-0"},
+			want:    true,
+		},
+		"no notes: a FORCE may be too long ago": {
+			notes:   nil,
+			history: slices.Repeat([]ag.RoleChange{planned}, 10),
+			stale:   []string{"mssql-0"},
+			want:    false,
+		},
+		"no notes, and roles never changed": {notes: nil, history: nil, stale: nil, want: true},
+		"notes of an earlier grant": {
+			notes:   earlier,
+			history: []ag.RoleChange{forced},
+			stale:   []string{"mssql-0"},
+			want:    false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -73,13 +118,55 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 		ahead, other, primary int64
 		want                  bool
 	}{
-		"two would have had to follow, and one may have":             {k: 2, ahead: number(4, 2), other: number(4, 1), primary: number(4, 0), want: true},
-		"one would have had to follow, and one may have":             {k: 1, ahead: number(4, 2), other: number(4, 1), primary: number(4, 0), want: false},
-		"one would have had to follow, and the other is of before":   {k: 1, ahead: number(4, 2), other: number(3, 9), primary: number(4, 0), want: true},
-		"nobody had to follow":                                       {k: 0, ahead: number(4, 2), other: number(3, 9), primary: number(4, 0), want: false},
-		"numbers that do not tell promotions apart: all may have":    {k: 1, ahead: 23, other: 22, primary: 22, want: false},
-		"the same, and the primary itself would have had to":         {k: 2, ahead: 23, other: 22, primary: 22, want: true},
-		"the primary is of an earlier promotion, the other followed": {k: 2, ahead: number(5, 2), other: number(5, 1), primary: number(4, 7), want: true},
+		"two would have had to follow, and one may have": {
+			k:       2,
+			ahead:   number(4, 2),
+			other:   number(4, 1),
+			primary: number(4, 0),
+			want:    true,
+		},
+		"one would have had to follow, and one may have": {
+			k:       1,
+			ahead:   number(4, 2),
+			other:   number(4, 1),
+			primary: number(4, 0),
+			want:    false,
+		},
+		"one would have had to follow, and the other is of before": {
+			k:       1,
+			ahead:   number(4, 2),
+			other:   number(3, 9),
+			primary: number(4, 0),
+			want:    true,
+		},
+		"nobody had to follow": {
+			k:       0,
+			ahead:   number(4, 2),
+			other:   number(3, 9),
+			primary: number(4, 0),
+			want:    false,
+		},
+		"numbers that do not tell promotions apart: all may have": {
+			k:       1,
+			ahead:   23,
+			other:   22,
+			primary: 22,
+			want:    false,
+		},
+		"the same, and the primary itself would have had to": {
+			k:       2,
+			ahead:   23,
+			other:   22,
+			primary: 22,
+			want:    true,
+		},
+		"the primary is of an earlier promotion, the other followed": {
+			k:       2,
+			ahead:   number(5, 2),
+			other:   number(5, 1),
+			primary: number(4, 7),
+			want:    true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -112,10 +199,30 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 		away []string
 		want bool
 	}{
-		"two replicas, the other one was primary, and the primary did not follow": {k: 1, sync: 2, away: []string{"mssql-0"}, want: true},
-		"the same where nobody had to follow":                                     {k: 0, sync: 2, away: []string{"mssql-0"}, want: false},
-		"three replicas, one may have followed the other":                         {k: 1, sync: 3, away: []string{"mssql-0", "mssql-1"}, want: false},
-		"three replicas, one has answered: the other may have followed it":        {k: 1, sync: 3, away: []string{"mssql-0"}, want: false},
+		"two replicas, the other one was primary, and the primary did not follow": {
+			k:    1,
+			sync: 2,
+			away: []string{"mssql-0"},
+			want: true,
+		},
+		"the same where nobody had to follow": {
+			k:    0,
+			sync: 2,
+			away: []string{"mssql-0"},
+			want: false,
+		},
+		"three replicas, one may have followed the other": {
+			k:    1,
+			sync: 3,
+			away: []string{"mssql-0", "mssql-1"},
+			want: false,
+		},
+		"three replicas, one has answered: the other may have followed it": {
+			k:    1,
+			sync: 3,
+			away: []string{"mssql-0"},
+			want: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -153,17 +260,32 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 		change func(x *ag.Replica)
 		want   bool
 	}{
-		"it has the primary's configuration": {change: func(x *ag.Replica) { x.Local.Role = ag.RoleResolving }, want: false},
-		"it does not respond":                {change: func(x *ag.Replica) { x.Local = ag.Local{Reach: ag.ReachTimeout} }, want: true},
-		"it says PRIMARY":                    {change: func(x *ag.Replica) { x.Local.Role = ag.RolePrimary }, want: true},
-		"its configuration is later": {change: func(x *ag.Replica) {
-			x.Local.Role = ag.RoleResolving
-			x.Local.Sequence = x.Local.Sequence + 1
-		}, want: true},
-		"its configuration is an earlier one": {change: func(x *ag.Replica) {
-			x.Local.Role = ag.RoleResolving
-			x.Local.Sequence = x.Local.Sequence - 1
-		}, want: false},
+		"it has the primary's configuration": {
+			change: func(x *ag.Replica) { x.Local.Role = ag.RoleResolving },
+			want:   false,
+		},
+		"it does not respond": {
+			change: func(x *ag.Replica) { x.Local = ag.Local{Reach: ag.ReachTimeout} },
+			want:   true,
+		},
+		"it says PRIMARY": {
+			change: func(x *ag.Replica) { x.Local.Role = ag.RolePrimary },
+			want:   true,
+		},
+		"its configuration is later": {
+			change: func(x *ag.Replica) {
+				x.Local.Role = ag.RoleResolving
+				x.Local.Sequence = x.Local.Sequence + 1
+			},
+			want: true,
+		},
+		"its configuration is an earlier one": {
+			change: func(x *ag.Replica) {
+				x.Local.Role = ag.RoleResolving
+				x.Local.Sequence = x.Local.Sequence - 1
+			},
+			want: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -207,8 +329,15 @@ func TestAReplicaOnAnothersVolumeIsLeftAlone(t *testing.T) {
 				r.Local.ServerName = server
 			}
 		}
-		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-2", Symptom: ag.SymptomSuspended, Since: in.Now.Add(-time.Minute)}}
-		resumed := slices.ContainsFunc(Decide(in).Actions, func(a ag.Action) bool { _, ok := a.(ag.ResumeDatabase); return ok })
+		in.Memory.Recoveries = []ag.Recovery{{
+			Replica: "mssql-2",
+			Symptom: ag.SymptomSuspended,
+			Since:   in.Now.Add(-time.Minute),
+		}}
+		resumed := slices.ContainsFunc(Decide(in).Actions, func(a ag.Action) bool {
+			_, ok := a.(ag.ResumeDatabase)
+			return ok
+		})
 		if resumed != want {
 			t.Errorf("the server there is called %s: resumed %v, want %v", server, resumed, want)
 		}
@@ -223,10 +352,34 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 		primary, witness, recorded int64
 		rejoined, overtaken        bool
 	}{
-		"of a later promotion, recorded":      {primary: 1 << 32, witness: 2<<32 + 1, recorded: 2<<32 + 1, rejoined: true, overtaken: false},
-		"of a later promotion, never seen":    {primary: 1 << 32, witness: 2<<32 + 1, recorded: 1 << 32, rejoined: false, overtaken: false},
-		"of one with the same number, later":  {primary: 2 << 32, witness: 2<<32 + 1, recorded: 2<<32 + 1, rejoined: true, overtaken: true},
-		"of one with the same number, unseen": {primary: 2 << 32, witness: 2<<32 + 1, recorded: 1 << 32, rejoined: false, overtaken: true},
+		"of a later promotion, recorded": {
+			primary:   1 << 32,
+			witness:   2<<32 + 1,
+			recorded:  2<<32 + 1,
+			rejoined:  true,
+			overtaken: false,
+		},
+		"of a later promotion, never seen": {
+			primary:   1 << 32,
+			witness:   2<<32 + 1,
+			recorded:  1 << 32,
+			rejoined:  false,
+			overtaken: false,
+		},
+		"of one with the same number, later": {
+			primary:   2 << 32,
+			witness:   2<<32 + 1,
+			recorded:  2<<32 + 1,
+			rejoined:  true,
+			overtaken: true,
+		},
+		"of one with the same number, unseen": {
+			primary:   2 << 32,
+			witness:   2<<32 + 1,
+			recorded:  1 << 32,
+			rejoined:  false,
+			overtaken: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -44,7 +44,9 @@ func (d *draft) do(a ag.Action) bool {
 		a = s
 	}
 	if s, seal := a.(ag.Seal); seal && len(s.Replicas) < s.Need {
-		d.block(ag.ReasonManagersNotSealed, "R22", "", "%d instance managers must agree to a failover, and only that of %s responds", s.Need, strings.Join(s.Replicas, " and "))
+		d.block(ag.ReasonManagersNotSealed, "R22", "",
+			"%d instance managers must agree to a failover, and only that of %s responds",
+			s.Need, strings.Join(s.Replicas, " and "))
 	}
 	if a.Disruptive() {
 		if d.disrupted {
@@ -93,7 +95,12 @@ func (d *draft) find(replica string, s ag.Symptom, format string, args ...any) {
 }
 
 func (d *draft) findNoSuccessor(primary, why string) {
-	d.addFinding(ag.Finding{Replica: primary, Symptom: ag.SymptomNone, Message: "it is the primary, and " + why, NoSuccessor: true})
+	d.addFinding(ag.Finding{
+		Replica:     primary,
+		Symptom:     ag.SymptomNone,
+		Message:     "it is the primary, and " + why,
+		NoSuccessor: true,
+	})
 }
 
 func (d *draft) addFinding(f ag.Finding) {

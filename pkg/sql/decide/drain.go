@@ -12,11 +12,12 @@ import (
 )
 
 const (
-	// drainSettles is how long a drain is seen before the primary leaves. Tools cordon the nodes of a pool one after the
-	// other, and the primary must not move to the node that is cordoned next.
+	// drainSettles is how long a drain is seen before the primary leaves. Tools cordon the nodes of a pool one after
+	// the other, and the primary must not move to the node that is cordoned next.
 	drainSettles = 5 * time.Second
-	// drainAwaits is how long the primary waits for a replica that is on its way back, usually from the previous node of the
-	// same upgrade. Evictions are blocked meanwhile. It is half of the notice that AWS gives before it stops a spot machine.
+	// drainAwaits is how long the primary waits for a replica that is on its way back, usually from the
+	// previous node of the same upgrade. Evictions are blocked meanwhile. It is half of the notice that
+	// AWS gives before it stops a spot machine.
 	drainAwaits = time.Minute
 	// drainAttempts is how many switchovers one drain may cause. Each one interrupts writes, also if it is aborted.
 	drainAttempts = 3
@@ -24,8 +25,8 @@ const (
 	drainRetry = time.Minute
 )
 
-// ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing forces
-// this switchover, so it waits for a calm moment. If the pod is evicted first, ruleHandover takes over.
+// ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing
+// forces this switchover, so it waits for a calm moment. If the pod is evicted first, ruleHandover takes over.
 func ruleDrain(v *view, d *draft) bool {
 	p := v.primary()
 	seen := &d.d.Watch.Drain
@@ -72,7 +73,8 @@ func ruleDrain(v *view, d *draft) bool {
 // drainPause returns how long the primary waits before the next attempt, and why if that is more than a moment.
 func (v *view) drainPause(p *ag.Replica, attempts int) (time.Duration, string) {
 	if attempts > 0 {
-		return drainRetry << (attempts - 1), "the last switchover did not move it to a node that stays, and the operator will try again"
+		return drainRetry << (attempts - 1),
+			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
 	if name := v.returning(p); name != "" {
 		return drainAwaits, "the operator waits up to a minute for " + name + " to catch up"
@@ -87,12 +89,14 @@ func staying(r *ag.Replica) bool { return !r.Pod.NodeDraining }
 
 // poolDraining reports whether every replica that could take over automatically is on a node that is being drained.
 func (v *view) poolDraining() bool {
-	return !slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool { return r.Mode == ag.ModeSynchronous && r.Auto && staying(&r) })
+	return !slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
+		return r.Mode == ag.ModeSynchronous && r.Auto && staying(&r)
+	})
 }
 
-// lastingTarget is the best target of a switchover that is on a node that stays and upgrades no database, or nothing. During a
-// drain that is a preferred primary, or else the replica that started last: when all nodes are drained in turn, its node has
-// had its turn.
+// lastingTarget is the best target of a switchover that is on a node that stays and upgrades no database, or nothing.
+// During a drain that is a preferred primary, or else the replica that started last: when all nodes are drained in
+// turn, its node has had its turn.
 func (v *view) lastingTarget() string {
 	p := v.holder()
 	lasts := func(r *ag.Replica) bool { return staying(r) && !r.Upgrades(p) }
@@ -116,7 +120,12 @@ func (v *view) lastingTarget() string {
 func (v *view) returning(p *ag.Replica) string {
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
-		if r.Name != p.Name && r.Mode == ag.ModeSynchronous && r.Auto && !r.Fenced && (staying(r) || r.Pod.Terminating) && !v.plannedRefusal(r).none() {
+		if r.Name != p.Name &&
+			r.Mode == ag.ModeSynchronous &&
+			r.Auto &&
+			!r.Fenced &&
+			(staying(r) || r.Pod.Terminating) &&
+			!v.plannedRefusal(r).none() {
 			return r.Name
 		}
 	}
@@ -195,13 +204,16 @@ func (v *view) unsettled(p, t *ag.Replica) string {
 	if i := slices.IndexFunc(v.in.Memory.Setup, ag.SetupStep.UnderWay); i >= 0 {
 		return "the step \"" + v.in.Memory.Setup[i].Step + "\" is in progress"
 	}
-	if i := slices.IndexFunc(p.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.State == ag.DatabaseRestoring }); i >= 0 {
+	if i := slices.IndexFunc(p.Local.UserDatabases, func(db ag.UserDatabase) bool {
+		return db.State == ag.DatabaseRestoring
+	}); i >= 0 {
 		return "database " + p.Local.UserDatabases[i].Name + " is being restored"
 	}
 	return ""
 }
 
-// outsideGroup names the primary's databases outside the group, for the event of a switchover. It is "" if there are none.
+// outsideGroup names the primary's databases outside the group, for the event of a switchover. It is ""
+// if there are none.
 func outsideGroup(p *ag.Replica) string {
 	var names []string
 	for _, db := range p.Local.UserDatabases {

@@ -32,12 +32,17 @@ func TestWhatKeepsThePrimaryOnADrainedNode(t *testing.T) {
 			p.Local.Databases = append(p.Local.Databases, ag.Database{Name: "new", State: ag.DatabaseOnline})
 		},
 		"database old is being restored": func(_ *Input, p *ag.Replica) {
-			p.Local.UserDatabases = append(p.Local.UserDatabases, ag.UserDatabase{Name: "old", State: ag.DatabaseRestoring})
+			p.Local.UserDatabases = append(p.Local.UserDatabases, ag.UserDatabase{
+				Name:  "old",
+				State: ag.DatabaseRestoring,
+			})
 		},
 		`"add database new" is in progress`: func(in *Input, _ *ag.Replica) {
 			in.Memory.Setup = []ag.SetupStep{{Step: "add database new", LastError: advice.UnderWay + "backup"}}
 		},
-		"mssql-2 is reverting": func(in *Input, _ *ag.Replica) { in.Snapshot.Replicas[2].Local.Databases[0].Sync = ag.SyncReverting },
+		"mssql-2 is reverting": func(in *Input, _ *ag.Replica) {
+			in.Snapshot.Replicas[2].Local.Databases[0].Sync = ag.SyncReverting
+		},
 		"newest configuration": func(_ *Input, p *ag.Replica) { p.Local.Sequence++ },
 		"not confirmed stopped": func(in *Input, _ *ag.Replica) {
 			in.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "gone", PodUID: "p", Nonce: "n"}}}
@@ -71,7 +76,9 @@ func TestADrainNamesTheDatabasesThatStayBehind(t *testing.T) {
 	in := overdueDrain(t)
 	p := &in.Snapshot.Replicas[0]
 	p.Local.UserDatabases = append(p.Local.UserDatabases, ag.UserDatabase{Name: "scratch", State: ag.DatabaseOnline})
-	if e := Decide(in).Events; len(e) != 1 || !strings.HasSuffix(e[0].Message, "is being drained. These databases are not in the group and stay on mssql-0: scratch") {
+	if e := Decide(in).Events; len(e) != 1 ||
+		!strings.HasSuffix(e[0].Message,
+			"is being drained. These databases are not in the group and stay on mssql-0: scratch") {
 		t.Errorf("events: %v", e)
 	}
 }
@@ -91,11 +98,15 @@ func TestADrainStopsTryingAfterThreeAbortedSwitchovers(t *testing.T) {
 	}
 	w.servers[0].draining = true
 	w.runQuietly(8 * time.Minute)
-	if len(attempts) != drainAttempts || attempts[1]-attempts[0] < time.Minute || attempts[2]-attempts[1] < 2*time.Minute {
+	if len(attempts) != drainAttempts ||
+		attempts[1]-attempts[0] < time.Minute ||
+		attempts[2]-attempts[1] < 2*time.Minute {
 		t.Fatalf("attempts at %v", attempts)
 	}
 	in, _ := w.input()
-	if why := Decide(in).PrimaryStays; !strings.HasPrefix(why, "3 switchovers") || w.servers[0].role != ag.RolePrimary || len(w.violations) > 0 {
+	if why := Decide(in).PrimaryStays; !strings.HasPrefix(why, "3 switchovers") ||
+		w.servers[0].role != ag.RolePrimary ||
+		len(w.violations) > 0 {
 		t.Errorf("mssql-0 is %s, and stays because %q; %v", w.servers[0].role, why, w.violations)
 	}
 	w.beforeOffline = nil
@@ -118,7 +129,8 @@ func TestThePublishedPrimaryNamesTheDrain(t *testing.T) {
 		in, _ := w.input()
 		for _, e := range Decide(in).Events {
 			if e.Reason == ag.EventPublished {
-				if want := "mssql-1 is primary (switchover, epoch 2): node " + w.servers[0].node + " is being drained"; e.Message != want {
+				if want := "mssql-1 is primary (switchover, epoch 2): node " + w.servers[0].node +
+					" is being drained"; e.Message != want {
 					t.Errorf("got %q, want %q", e.Message, want)
 				}
 				return

@@ -21,8 +21,16 @@ func (w *world) input() (Input, bool) {
 	}
 	up := w.now - w.ctlSince
 	return Input{
-		Now: epochStart.Add(w.now), Clock: ag.Clock{Began: up, Ended: up}, Observer: w.observer,
-		Authority: w.lease.Clone(), Snapshot: w.snapshot(), Policy: w.policy, Memory: w.memory, Watch: w.watch, Request: w.request, Omit: w.omit,
+		Now:          epochStart.Add(w.now),
+		Clock:        ag.Clock{Began: up, Ended: up},
+		Observer:     w.observer,
+		Authority:    w.lease.Clone(),
+		Snapshot:     w.snapshot(),
+		Policy:       w.policy,
+		Memory:       w.memory,
+		Watch:        w.watch,
+		Request:      w.request,
+		Omit:         w.omit,
 		FailoverOnly: w.inDoubt,
 	}, true
 }
@@ -135,7 +143,11 @@ func (w *world) execute(a ag.Action) *ag.Error {
 			s.latched = false
 		}
 		if s.latched {
-			return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgResourcePreviousError, Message: "the resource had an earlier error"}
+			return &ag.Error{
+				Kind:    ag.ErrMsg,
+				Number:  ag.MsgResourcePreviousError,
+				Message: "the resource had an earlier error",
+			}
 		}
 		if s.role == ag.RolePrimary {
 			w.violation("a PRIMARY was re-seated: %s", s.name)
@@ -246,7 +258,11 @@ func (w *world) seal(a ag.Seal) *ag.Error {
 }
 
 // failover is FAILOVER or FORCE on the target (FG 4.1).
-func (w *world) failover(a ag.Promote, reach func(string) (*server, *ag.Error), guard func(*server, ag.Guard) *ag.Error) *ag.Error {
+func (w *world) failover(
+	a ag.Promote,
+	reach func(string) (*server, *ag.Error),
+	guard func(*server, ag.Guard) *ag.Error,
+) *ag.Error {
 	if len(w.lease.Unfenced) > 0 {
 		w.violation("FAILOVER on %s while %d grants are unfenced", a.Replica, len(w.lease.Unfenced))
 	}
@@ -320,7 +336,8 @@ func (w *world) invariants(in Input, d ag.Decision) {
 	shuffled := in
 	shuffled.Snapshot.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
 	rand.New(rand.NewSource(int64(w.now))).Shuffle(len(shuffled.Snapshot.Replicas), func(i, j int) {
-		shuffled.Snapshot.Replicas[i], shuffled.Snapshot.Replicas[j] = shuffled.Snapshot.Replicas[j], shuffled.Snapshot.Replicas[i]
+		shuffled.Snapshot.Replicas[i], shuffled.Snapshot.Replicas[j] = shuffled.Snapshot.Replicas[j],
+			shuffled.Snapshot.Replicas[i]
 	})
 	if diff := difference(d, Decide(shuffled)); diff != "" {
 		w.violation("the order of the replicas changed the decision: %s", diff)
@@ -370,11 +387,18 @@ func (w *world) promoteIsCovered(in Input, d ag.Decision) {
 		case ag.Swap:
 			swap = &a
 		case ag.Promote:
-			if swap == nil || len(swap.Next.Unfenced) > 0 || swap.Next.Holder.Replica != a.Replica ||
-				swap.Next.Operation == nil || swap.Next.Operation.Phase != ag.PhasePromoting || swap.Next.Epoch != a.Epoch {
+			if swap == nil ||
+				len(swap.Next.Unfenced) > 0 ||
+				swap.Next.Holder.Replica != a.Replica ||
+				swap.Next.Operation == nil ||
+				swap.Next.Operation.Phase != ag.PhasePromoting ||
+				swap.Next.Epoch != a.Epoch {
 				w.violation("FAILOVER on %s is not covered by the record", a.Replica)
 			}
-			if a.Force && in.Policy.External && (!a.Lossless || a.Replica != in.Authority.LastPrimary) && swap.Next.Operation.Kind != ag.OperationForced {
+			if a.Force &&
+				in.Policy.External &&
+				(!a.Lossless || a.Replica != in.Authority.LastPrimary) &&
+				swap.Next.Operation.Kind != ag.OperationForced {
 				w.violation("FORCE on %s without anybody's word", a.Replica)
 			}
 		}

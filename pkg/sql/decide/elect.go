@@ -172,8 +172,12 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 func (v *view) overtaken(highest int64) bool {
 	return !v.without("overtaken") && slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
 		r = v.byVolume(r)
-		return r.Mode != ag.ModeAsynchronous && reached(&r) && v.identity(&r).none() && r.Local.Sequence>>32 > highest>>32 &&
-			r.Local.Sequence > v.recordedSequence(r.Name) && !v.explained(&r)
+		return r.Mode != ag.ModeAsynchronous &&
+			reached(&r) &&
+			v.identity(&r).none() &&
+			r.Local.Sequence>>32 > highest>>32 &&
+			r.Local.Sequence > v.recordedSequence(r.Name) &&
+			!v.explained(&r)
 	})
 }
 
@@ -186,15 +190,20 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 			continue
 		}
 		if r.Local.Sequence < highest && !v.without("max") {
-			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group", r.Local.Sequence, highest))
+			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group",
+				r.Local.Sequence, highest))
 			continue
 		}
-		if unmarked(r) != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || (!q.live && v.leftOut(r, pool))) {
+		if unmarked(r) != "" &&
+			b.enough &&
+			(len(pool) < v.auth.Rule.AnswersNeeded() || (!q.live && v.leftOut(r, pool))) {
 			b.add(r.Name, refuseUnmarked(r))
 			continue
 		}
 		if o := v.aheadAlone(q, r, pool); o != nil {
-			b.add(r.Name, refuse("R12", "%s has commits that it lacks, and no record tells whether clients were told of them: %s cannot take over (%s)",
+			b.add(r.Name, refuse("R12",
+				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
+					"%s cannot take over (%s)",
 				o.Name, o.Name, v.mayWin(o, q.planned).why))
 			continue
 		}
@@ -313,7 +322,8 @@ func (b *ballot) explain(v *view, q question, candidates int, highest int64, w *
 	case b.winner != "":
 	case q.again:
 		b.reason = ag.ReasonAutomaticFailoverOff
-		b.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s", v.auth.LastPrimary, b.missing(w, wx))
+		b.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
+			v.auth.LastPrimary, b.missing(w, wx))
 	case len(v.auth.Rule.Set) == 0:
 		b.reason = ag.ReasonNotEnoughAnswers
 		b.rule = "R13"
@@ -324,7 +334,8 @@ func (b *ballot) explain(v *view, q question, candidates int, highest int64, w *
 		b.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
 			len(b.answers), b.needed, b.missing(w, wx), v.wayOut(q))
 	case candidates > 0:
-		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one in some database"+v.wayOut(q)
+		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one "+
+			"in some database"+v.wayOut(q)
 	case b.onlyRefused():
 		b.reason = ag.ReasonAllCandidatesRefused
 		b.rule = "R12"
@@ -333,7 +344,8 @@ func (b *ballot) explain(v *view, q question, candidates int, highest int64, w *
 	default:
 		b.reason = ag.ReasonNoSafeCandidate
 		b.rule = "R12"
-		b.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s", highest, b.missing(nil, refusal{}), v.wayOut(q))
+		b.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
+			highest, b.missing(nil, refusal{}), v.wayOut(q))
 	}
 }
 

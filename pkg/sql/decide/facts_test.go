@@ -26,22 +26,50 @@ func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 		"the manager began within the same second":           {manager: began.Add(280 * time.Millisecond), want: "c1"},
 		"the runtime noted the start just after the manager": {manager: began.Add(-10 * time.Millisecond), want: "c1"},
 		"a second later it may be the next container's":      {manager: began.Add(1100 * time.Millisecond)},
-		"a second later, and ready after that, it is not":    {manager: began.Add(1100 * time.Millisecond), change: ready(began.Add(2 * time.Second)), want: "c1"},
-		"ready in the second in which the manager began":     {manager: began.Add(1100 * time.Millisecond), change: ready(began.Add(time.Second))},
-		"ready before the manager began":                     {manager: began.Add(3100 * time.Millisecond), change: ready(began.Add(2 * time.Second))},
-		"ready, and the manager began much later":            {manager: began.Add(4 * time.Second), change: ready(began.Add(time.Minute))},
-		"much later it is":                                   {manager: began.Add(time.Minute)},
-		"the status is of a container of the future":         {manager: began.Add(-3 * time.Second)},
-		"a manager that does not say when it began":          {},
-		"a container that does not run":                      {manager: began, change: func(r *ag.Replica) { r.Pod.Container.Running = false }},
-		"a status without a start":                           {manager: began, change: func(r *ag.Replica) { r.Pod.Container.StartedAt = time.Time{} }},
-		"a status without a container":                       {manager: began, change: func(r *ag.Replica) { r.Pod.Container.ID = "" }},
+		"a second later, and ready after that, it is not": {
+			manager: began.Add(1100 * time.Millisecond),
+			change:  ready(began.Add(2 * time.Second)),
+			want:    "c1",
+		},
+		"ready in the second in which the manager began": {
+			manager: began.Add(1100 * time.Millisecond),
+			change:  ready(began.Add(time.Second)),
+		},
+		"ready before the manager began": {
+			manager: began.Add(3100 * time.Millisecond),
+			change:  ready(began.Add(2 * time.Second)),
+		},
+		"ready, and the manager began much later": {
+			manager: began.Add(4 * time.Second),
+			change:  ready(began.Add(time.Minute)),
+		},
+		"much later it is":                           {manager: began.Add(time.Minute)},
+		"the status is of a container of the future": {manager: began.Add(-3 * time.Second)},
+		"a manager that does not say when it began":  {},
+		"a container that does not run": {
+			manager: began,
+			change:  func(r *ag.Replica) { r.Pod.Container.Running = false },
+		},
+		"a status without a start": {
+			manager: began,
+			change:  func(r *ag.Replica) { r.Pod.Container.StartedAt = time.Time{} },
+		},
+		"a status without a container": {
+			manager: began,
+			change:  func(r *ag.Replica) { r.Pod.Container.ID = "" },
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := &ag.Replica{Name: "a",
-				Pod:     ag.Pod{Exists: true, UID: "pod", Container: ag.Container{ID: "c1", Running: true, StartedAt: began}},
-				Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "run", StartedAt: tt.manager}}
+			r := &ag.Replica{
+				Name: "a",
+				Pod: ag.Pod{
+					Exists:    true,
+					UID:       "pod",
+					Container: ag.Container{ID: "c1", Running: true, StartedAt: began},
+				},
+				Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "run", StartedAt: tt.manager},
+			}
 			if tt.change != nil {
 				tt.change(r)
 			}
@@ -88,26 +116,47 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 		change func(*ag.Authority)
 		want   bool
 	}{
-		"entered as a possible primary":        {change: func(*ag.Authority) {}},
-		"its promotion was given up":           {change: func(x *ag.Authority) { x.GivenUp = []ag.GivenUp{{Run: run}} }, want: true},
-		"it is being fenced after a promotion": {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run, Promoted: true}} }, want: true},
-		"it was nominated only":                {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run}} }},
-		"it is being promoted": {change: func(x *ag.Authority) {
-			x.Holder = run
-			x.Operation = &ag.Operation{Phase: ag.PhasePromoting}
-		}, want: true},
-		"it is the last primary of the record": {change: func(x *ag.Authority) {
-			x.LastPrimary = "a"
-			x.MaybePrimary = nil
-		}, want: true},
+		"entered as a possible primary": {change: func(*ag.Authority) {}},
+		"its promotion was given up": {
+			change: func(x *ag.Authority) { x.GivenUp = []ag.GivenUp{{Run: run}} },
+			want:   true,
+		},
+		"it is being fenced after a promotion": {
+			change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run, Promoted: true}} },
+			want:   true,
+		},
+		"it was nominated only": {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run}} }},
+		"it is being promoted": {
+			change: func(x *ag.Authority) {
+				x.Holder = run
+				x.Operation = &ag.Operation{Phase: ag.PhasePromoting}
+			},
+			want: true,
+		},
+		"it is the last primary of the record": {
+			change: func(x *ag.Authority) {
+				x.LastPrimary = "a"
+				x.MaybePrimary = nil
+			},
+			want: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			x := ag.Authority{Exists: true, MaybePrimary: []string{"a"}, Rule: ag.CommitRule{Set: []ag.Member{{Replica: "a"}, {Replica: "b"}}}}
+			x := ag.Authority{
+				Exists:       true,
+				MaybePrimary: []string{"a"},
+				Rule:         ag.CommitRule{Set: []ag.Member{{Replica: "a"}, {Replica: "b"}}},
+			}
 			tt.change(&x)
-			v := newView(Input{Authority: x, Snapshot: ag.Snapshot{Replicas: []ag.Replica{{
-				Name: "a", Mode: ag.ModeSynchronous, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7},
-			}}}})
+			v := newView(Input{
+				Authority: x,
+				Snapshot: ag.Snapshot{Replicas: []ag.Replica{{
+					Name:  "a",
+					Mode:  ag.ModeSynchronous,
+					Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7},
+				}}},
+			})
 			if got := v.lastOnOwnVolume(question{}) != nil; got != tt.want {
 				t.Errorf("the return of a is enough: %v, want %v", got, tt.want)
 			}
@@ -125,10 +174,14 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 		other int64
 		want  string
 	}{
-		"found PRIMARY under a record for nobody":           {maybe: []string{"mssql-1"}, want: "mssql-1"},
-		"another one has a higher number":                   {maybe: []string{"mssql-1"}, other: 1, want: "mssql-2"},
-		"it was merely nominated":                           {want: "mssql-0"},
-		"the record knows who was primary: the usual order": {last: "mssql-1", maybe: []string{"mssql-1"}, want: "mssql-0"},
+		"found PRIMARY under a record for nobody": {maybe: []string{"mssql-1"}, want: "mssql-1"},
+		"another one has a higher number":         {maybe: []string{"mssql-1"}, other: 1, want: "mssql-2"},
+		"it was merely nominated":                 {want: "mssql-0"},
+		"the record knows who was primary: the usual order": {
+			last:  "mssql-1",
+			maybe: []string{"mssql-1"},
+			want:  "mssql-0",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -160,8 +213,11 @@ func TestTheBootOfARunIsWhatBothSay(t *testing.T) {
 		{manager: "second", node: "first", want: ""}, // the node's record is older
 		{manager: "", node: "first", want: ""},       // release 0.1.0 does not say
 	} {
-		r := &ag.Replica{Name: "ag1-0", Pod: ag.Pod{UID: "p", Node: "worker", BootID: c.node},
-			Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n", BootID: c.manager}}
+		r := &ag.Replica{
+			Name:    "ag1-0",
+			Pod:     ag.Pod{UID: "p", Node: "worker", BootID: c.node},
+			Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n", BootID: c.manager},
+		}
 		if run := RunOf(r); run.BootID != c.want {
 			t.Errorf("manager %q, node %q: recorded %q, want %q", c.manager, c.node, run.BootID, c.want)
 		}

@@ -27,7 +27,8 @@ func ruleFailback(v *view, d *draft) bool {
 		d.find(want, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return false
 	}
-	return v.startSwitchover(d, ag.OperationSwitchover, want, want+" is the preferred primary", v.pol.SwitchoverMax, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, want, want+" is the preferred primary",
+		v.pol.SwitchoverMax, nil)
 }
 
 // preferredTo is the most preferred replica that comes before the primary and can take over from it now, or nothing.

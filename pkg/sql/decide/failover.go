@@ -30,9 +30,16 @@ func (v *view) nominate(d *draft, b ballot, kind ag.OperationKind, cause string,
 		g.previous = ag.ProofDeath
 	}
 	next := v.grant(g)
-	next.Operation = v.newOperation(kind, ag.PhaseFencing, v.auth.LastPrimary, to.Name, cause, v.tm.D()+recoverySlack*second, req)
+	next.Operation = v.newOperation(
+		kind, ag.PhaseFencing, v.auth.LastPrimary, to.Name, cause, v.tm.D()+recoverySlack*second, req,
+	)
 	d.do(v.seal(to, next.Epoch, b.lastPrimary))
-	d.do(ag.Swap{Next: next, Why: fmt.Sprintf("%s nominated: %s", to.Name, cause), RenewalsMatter: g.missed, Result: v.running(next.Operation)})
+	d.do(ag.Swap{
+		Next:           next,
+		Why:            fmt.Sprintf("%s nominated: %s", to.Name, cause),
+		RenewalsMatter: g.missed,
+		Result:         v.running(next.Operation),
+	})
 	d.event(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", to.Name, cause)
 	d.soon("the grant to %s", to.Name)
 	return true
@@ -59,7 +66,12 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 	if _, open := v.openFences(fences); !open {
 		v.headless(d)
 	}
-	b := v.elect(question{planned: op.RequestID != "", avoid: avoid, keep: cmp.Or(v.earlyNominee(), v.restartedNominee(op)), again: v.onlyAgain(op)})
+	b := v.elect(question{
+		planned: op.RequestID != "",
+		avoid:   avoid,
+		keep:    cmp.Or(v.earlyNominee(), v.restartedNominee(op)),
+		again:   v.onlyAgain(op),
+	})
 	if v.without("R10") && v.snap.Find(op.Target) != nil && !runOf(v.snap.Find(op.Target)).Zero() {
 		b.winner = op.Target
 	}
@@ -101,7 +113,8 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 		return true
 	}
 	if !p.kept {
-		d.block(ag.ReasonPromiseMissing, "R11", "", "%s; bring back the others; if that is not possible, force a failover%s", p.why, v.force(to.Name))
+		d.block(ag.ReasonPromiseMissing, "R11", "",
+			"%s; bring back the others; if that is not possible, force a failover%s", p.why, v.force(to.Name))
 		return true
 	}
 	return v.promote(d, op, to, b.lastPrimary, fences)
@@ -111,7 +124,11 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 // the one that the block names where no replica can be elected.
 func (v *view) orderedMeanwhile(op *ag.Operation) *ag.Request {
 	q := v.in.Request
-	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == op.RequestID || q.ID == v.in.Memory.HandledRequest {
+	if q == nil ||
+		q.Kind != requestFailover ||
+		!q.AllowDataLoss ||
+		q.ID == op.RequestID ||
+		q.ID == v.in.Memory.HandledRequest {
 		return nil
 	}
 	return q
@@ -151,7 +168,8 @@ func (v *view) demoteEarly(d *draft, op *ag.Operation, r *ag.Replica) bool {
 		if !v.unknownHolder() {
 			next.ByHand = append(next.ByHand, v.choice(r))
 		}
-		next.Operation = v.step(op, op.Phase, "%s is PRIMARY already; it is taken offline until the earlier holders are fenced", r.Name)
+		next.Operation = v.step(op, op.Phase,
+			"%s is PRIMARY already; it is taken offline until the earlier holders are fenced", r.Name)
 		d.do(ag.Swap{Next: next, Why: r.Name + " is PRIMARY before the earlier holders are fenced"})
 	}
 	v.demote(d, r, "it is PRIMARY before the earlier holders are fenced")
@@ -198,7 +216,8 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 		d.due(f.left, "the write lease of %s to end", name)
 		return true
 	}
-	d.block(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s", name, f.why)
+	d.block(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s",
+		name, f.why)
 	d.soon("proof that %s has ended", name)
 	return true
 }
@@ -209,7 +228,11 @@ func (v *view) offlineOld(d *draft, fences []fence, candidate string) bool {
 	for _, f := range fences {
 		r := v.snap.Find(f.grant.Run.Replica)
 		if r != nil && r.Name != candidate && isPrimary(r) {
-			d.do(ag.TakeOffline{Replica: r.Name, Why: "it is PRIMARY and lost the Lease", Guard: ag.Guard{Role: ag.RolePrimary}})
+			d.do(ag.TakeOffline{
+				Replica: r.Name,
+				Why:     "it is PRIMARY and lost the Lease",
+				Guard:   ag.Guard{Role: ag.RolePrimary},
+			})
 			d.soon("%s to be offline", r.Name)
 			return true
 		}
@@ -231,8 +254,12 @@ const offlinePatience = 60 * second
 func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 	for i, f := range fences {
 		r := v.snap.Find(f.grant.Run.Replica)
-		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.inPhase() > offlinePatience)) || !f.grant.Promoted || f.grant.Offline ||
-			!certainlyRun(r, f.grant.Run) || !notPrimary(r) || v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
+		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.inPhase() > offlinePatience)) ||
+			!f.grant.Promoted ||
+			f.grant.Offline ||
+			!certainlyRun(r, f.grant.Run) ||
+			!notPrimary(r) ||
+			v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
 			continue
 		}
 		if v.abandonedFailoverWaits(f.grant) {
@@ -266,8 +293,12 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 	next := v.grant(g)
 	next.Operation = nil
 	next.Stale = less(next.Stale, last.Name)
-	d.do(ag.Swap{Next: next, Why: last.Name + " is PRIMARY still and gets the Lease back",
-		Change: v.change(op, last.Name, ag.ChangeAborted, next.Epoch), Result: v.failedResult(op, "the last primary is back")})
+	d.do(ag.Swap{
+		Next:   next,
+		Why:    last.Name + " is PRIMARY still and gets the Lease back",
+		Change: v.change(op, last.Name, ag.ChangeAborted, next.Epoch),
+		Result: v.failedResult(op, "the last primary is back"),
+	})
 	d.soon("the next check")
 	return true
 }
@@ -338,8 +369,14 @@ func (v *view) before(op *ag.Operation, to *ag.Replica) int64 {
 // failoverStatement is FAILOVER on this replica. CLUSTER_TYPE = NONE knows only the
 // forced form; a planned move has then been proven complete by the comparison of R20.
 func (v *view) failoverStatement(to *ag.Replica, epoch int64, force, lossless bool) ag.Promote {
-	return ag.Promote{Replica: to.Name, Epoch: epoch, Lease: v.pol.LeaseFor(to), Force: force || !v.pol.External, Lossless: lossless,
-		Guard: ag.Guard{Role: to.Local.Role, Sequence: to.Local.Sequence}}
+	return ag.Promote{
+		Replica:  to.Name,
+		Epoch:    epoch,
+		Lease:    v.pol.LeaseFor(to),
+		Force:    force || !v.pol.External,
+		Lossless: lossless,
+		Guard:    ag.Guard{Role: to.Local.Role, Sequence: to.Local.Sequence},
+	}
 }
 
 func fencedText(fences []fence) string {

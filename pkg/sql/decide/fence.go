@@ -31,8 +31,12 @@ func (v *view) dead(run ag.Run) string {
 		case alive:
 			return "" // whatever a status says that may be older
 		case run.ContainerID != "" && c.TerminatedID == run.ContainerID && c.TerminatedReason != statusUnknown:
-			return "its container has ended (" + cmp.Or(c.TerminatedReason, fmt.Sprintf("exit code %d", c.ExitCode)) + ")"
-		case r.Manager.Reach == ag.ReachOK && r.Manager.Nonce != "" && r.Manager.PodUID == run.PodUID && r.Manager.HasVolumeLock:
+			return "its container has ended (" + cmp.Or(c.TerminatedReason, fmt.Sprintf("exit code %d", c.ExitCode)) +
+				")"
+		case r.Manager.Reach == ag.ReachOK &&
+			r.Manager.Nonce != "" &&
+			r.Manager.PodUID == run.PodUID &&
+			r.Manager.HasVolumeLock:
 			return "its container has restarted"
 		}
 	}
@@ -52,7 +56,12 @@ func (v *view) dead(run ag.Run) string {
 // node, where the lock keeps two servers apart (docs/adr/0014-pods-and-volumes.md).
 func (v *view) laterPod(run ag.Run) bool {
 	r := v.snap.Find(run.Replica)
-	if r == nil || r.Pod.UID == "" || r.Pod.UID == run.PodUID || r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Manager.Nonce == run.Nonce {
+	if r == nil ||
+		r.Pod.UID == "" ||
+		r.Pod.UID == run.PodUID ||
+		r.Manager.Reach != ag.ReachOK ||
+		r.Manager.Nonce == "" ||
+		r.Manager.Nonce == run.Nonce {
 		return false
 	}
 	pvc, recorded := v.recordedPVC(r.Name)
@@ -112,7 +121,10 @@ func (v *view) fence(g ag.Grant) fence {
 	}
 	d := v.tm.D()
 	answered := v.answeredLast(seen)
-	if h := v.holder(); h != nil && certainlyRun(h, v.auth.Holder) && h.Manager.GrantedAgo >= d && v.since(answered) >= d {
+	if h := v.holder(); h != nil &&
+		certainlyRun(h, v.auth.Holder) &&
+		h.Manager.GrantedAgo >= d &&
+		v.since(answered) >= d {
 		f.proof = ag.ProofTime
 		f.why = "its successor has been granted the Lease for longer than the full wait"
 		return f
@@ -208,7 +220,8 @@ func (v *view) lookAtSeals() {
 		s.Sealed = slices.Clone(s.Sealed)
 		for j := range v.snap.Replicas {
 			r := &v.snap.Replicas[j]
-			if sealed(r.Manager, s.Epoch+1) && !slices.ContainsFunc(s.Sealed, func(x ag.SealSighting) bool { return x.Replica == r.Name }) {
+			if sealed(r.Manager, s.Epoch+1) &&
+				!slices.ContainsFunc(s.Sealed, func(x ag.SealSighting) bool { return x.Replica == r.Name }) {
 				s.Sealed = append(s.Sealed, ag.SealSighting{Replica: r.Name, Seen: v.in.Clock.Ended})
 			}
 		}
@@ -219,7 +232,9 @@ func (v *view) lookAtSeals() {
 // with managers that still tell it to go on. A person's FORCE is exempt: its
 // plan says so.
 func (v *view) mayGoOn(g ag.Grant) string {
-	if op := v.auth.Operation; (op != nil && op.Kind == ag.OperationForced && (op.RequestID != "" || v.without("R22 force"))) ||
+	if op := v.auth.Operation; (op != nil &&
+		op.Kind == ag.OperationForced &&
+		(op.RequestID != "" || v.without("R22 force"))) ||
 		!v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
 		return ""
 	}

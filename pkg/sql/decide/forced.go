@@ -27,10 +27,13 @@ func (v *view) forcible(t *ag.Replica) refusal {
 	}
 	for _, d := range t.Local.Databases {
 		if d.Sync == ag.SyncReverting || d.Sync == ag.SyncInitializing {
-			return refuse("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)", d.Name, d.Sync)
+			return refuse("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
+				d.Name, d.Sync)
 		}
 		if !grouped(t, d.Name) {
-			return refuse("R12", "its copy of database %s does not belong to the group: it would be PRIMARY without that database", d.Name)
+			return refuse("R12",
+				"its copy of database %s does not belong to the group: it would be PRIMARY without that database",
+				d.Name)
 		}
 	}
 	return refusal{}
@@ -55,13 +58,16 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 		g.previous = ag.ProofDeath
 	}
 	next := v.grant(g)
-	next.Operation = v.newOperation(ag.OperationForced, ag.PhaseFencing, v.auth.LastPrimary, t.Name, cause, v.tm.D()+recoverySlack*second, req)
+	next.Operation = v.newOperation(
+		ag.OperationForced, ag.PhaseFencing, v.auth.LastPrimary, t.Name, cause, v.tm.D()+recoverySlack*second, req,
+	)
 	seal := v.seal(t, next.Epoch, true)
 	d.do(seal)
 	d.do(ag.Swap{Next: next, Why: "force " + t.Name + ": " + cause, Result: v.running(next.Operation)})
 	d.event(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", t.Name, cause)
 	if why := v.livesOn(); why != "" {
-		d.event(ag.EventWarning, ag.ReasonTwoPrimaries, "While it is cut off, %s, beside %s: stop its server or its node to end that", why, t.Name)
+		d.event(ag.EventWarning, ag.ReasonTwoPrimaries,
+			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, t.Name)
 	}
 	d.soon("the fence")
 	return true
@@ -72,7 +78,8 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 func (v *view) finishForced(d *draft, t *ag.Replica, req *ag.Request) bool {
 	cause := "the forced failover to " + t.Name + " was interrupted"
 	if req != nil { // one that accepts no loss
-		return d.answer(req, ResultRefused, ag.ReasonNoSafeCandidate, "%s, and cannot be finished without data loss%s", cause, v.force(t.Name))
+		return d.answer(req, ResultRefused, ag.ReasonNoSafeCandidate, "%s, and cannot be finished without data loss%s",
+			cause, v.force(t.Name))
 	}
 	if x := v.forcible(t); !x.none() {
 		d.block(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
@@ -108,7 +115,9 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 // forcedByPolicy is the only automatic road to FORCE: allowDataLoss, after no client could
 // write and no replica could be promoted for forceFailoverGracePeriodSeconds.
 func (v *view) forcedByPolicy(d *draft) bool {
-	if !v.pol.AllowDataLoss || v.in.Memory.BlockedSince.IsZero() || (v.auth.Operation != nil && v.onlyAgain(v.auth.Operation)) {
+	if !v.pol.AllowDataLoss ||
+		v.in.Memory.BlockedSince.IsZero() ||
+		(v.auth.Operation != nil && v.onlyAgain(v.auth.Operation)) {
 		return false
 	}
 	if v.awaitChoiceOfHistory(d) {
@@ -148,7 +157,8 @@ func (v *view) forcedByPolicy(d *draft) bool {
 	if best == nil {
 		return false
 	}
-	return v.startForced(d, best, "allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.pol.ForceAfter), nil)
+	return v.startForced(d, best,
+		"allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.pol.ForceAfter), nil)
 }
 
 // wasNewest: this replica was, or may have been, primary last, and is on its own volume. It lacks nothing that
@@ -230,7 +240,9 @@ func (v *view) lessLoss(a, b *ag.Replica) bool {
 	if sa, sb := a.Mode == ag.ModeSynchronous, b.Mode == ag.ModeSynchronous; sa != sb {
 		return sa
 	}
-	if sa, sb := slices.Contains(v.auth.Stale, a.Name), slices.Contains(v.auth.Stale, b.Name); sa != sb && v.auth.LastPrimary != a.Name && v.auth.LastPrimary != b.Name {
+	if sa, sb := slices.Contains(v.auth.Stale, a.Name), slices.Contains(v.auth.Stale, b.Name); sa != sb &&
+		v.auth.LastPrimary != a.Name &&
+		v.auth.LastPrimary != b.Name {
 		return sb
 	}
 	if a.Mode == ag.ModeSynchronous && a.Local.Sequence != b.Local.Sequence {

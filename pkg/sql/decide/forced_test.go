@@ -16,10 +16,19 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 		spoil func(l *ag.Local)
 		want  string
 	}{
-		"as it is":                                {spoil: func(*ag.Local) {}, want: ""},
-		"on the volume of another replica":        {spoil: func(l *ag.Local) { l.ServerName = "mssql-2" }, want: "called mssql-2"},
-		"on the volume of another group":          {spoil: func(l *ag.Local) { l.GroupID = "another" }, want: "group_id"},
-		"on a volume that has not seen the group": {spoil: func(l *ag.Local) { l.Role = ag.RoleNone }, want: "no replica of the group"},
+		"as it is": {spoil: func(*ag.Local) {}, want: ""},
+		"on the volume of another replica": {
+			spoil: func(l *ag.Local) { l.ServerName = "mssql-2" },
+			want:  "called mssql-2",
+		},
+		"on the volume of another group": {
+			spoil: func(l *ag.Local) { l.GroupID = "another" },
+			want:  "group_id",
+		},
+		"on a volume that has not seen the group": {
+			spoil: func(l *ag.Local) { l.Role = ag.RoleNone },
+			want:  "no replica of the group",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,7 +120,8 @@ func orphanedInput(t *testing.T) Input {
 	return in
 }
 
-// A server that is PRIMARY without the Lease, as after the Lease was deleted during its promotion, may acknowledge commits.
+// A server that is PRIMARY without the Lease, as after the Lease was deleted during its promotion, may
+// acknowledge commits.
 func TestTheGracePeriodBeginsAgainAfterAPrimaryWithoutTheLease(t *testing.T) {
 	t.Parallel()
 	for role, want := range map[ag.Role]bool{ag.RoleResolving: true, ag.RolePrimary: false} {

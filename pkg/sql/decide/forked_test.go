@@ -16,11 +16,19 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 		last  string
 		named string
 	}{
-		"one was forced":                 {forks: [3]string{"old", "old", "new"}, last: "", named: "--to mssql-2 --allow-data-loss=unlimited, or --to mssql-0"},
-		"nobody was":                     {forks: [3]string{"old", "old", "old"}, last: "", named: ""},
-		"one does not tell":              {forks: [3]string{"old", "old", ""}, last: "", named: ""},
-		"the record knows who was":       {forks: [3]string{"old", "old", "new"}, last: "mssql-0", named: ""},
-		"the later configuration is its": {forks: [3]string{"new", "old", "old"}, last: "", named: "--to mssql-0 --allow-data-loss=unlimited, or --to mssql-1"},
+		"one was forced": {
+			forks: [3]string{"old", "old", "new"},
+			last:  "",
+			named: "--to mssql-2 --allow-data-loss=unlimited, or --to mssql-0",
+		},
+		"nobody was":               {forks: [3]string{"old", "old", "old"}, last: "", named: ""},
+		"one does not tell":        {forks: [3]string{"old", "old", ""}, last: "", named: ""},
+		"the record knows who was": {forks: [3]string{"old", "old", "new"}, last: "mssql-0", named: ""},
+		"the later configuration is its": {
+			forks: [3]string{"new", "old", "old"},
+			last:  "",
+			named: "--to mssql-0 --allow-data-loss=unlimited, or --to mssql-1",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -37,7 +45,8 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 			}
 			in.Snapshot.Replicas[0].Local.Sequence++
 			b := newView(in).elect(question{})
-			if (tt.named == "" && b.winner == "") || (tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
+			if (tt.named == "" && b.winner == "") ||
+				(tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
 				t.Errorf("elected %q: %s", b.winner, b.why)
 			}
 		})

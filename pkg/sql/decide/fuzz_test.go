@@ -114,16 +114,31 @@ func (r *reader) record(w *world) {
 	a.LastPrimary = append(w.names(), "")[r.pick(4)]
 	a.NoWriteLease = r.pick(9) == 8
 	for i := range r.pick(3) {
-		a.Unfenced = append(a.Unfenced, ag.Grant{Epoch: int64(i + 1), Run: r.run(w), Promoted: r.pick(2) == 1,
-			Offline: r.pick(2) == 1, Proven: []ag.Proof{ag.ProofNone, ag.ProofDeath, ag.ProofTime}[r.pick(3)]})
+		a.Unfenced = append(a.Unfenced, ag.Grant{
+			Epoch:    int64(i + 1),
+			Run:      r.run(w),
+			Promoted: r.pick(2) == 1,
+			Offline:  r.pick(2) == 1,
+			Proven:   []ag.Proof{ag.ProofNone, ag.ProofDeath, ag.ProofTime}[r.pick(3)],
+		})
 	}
 	if r.pick(2) == 1 {
-		a.Operation = &ag.Operation{ID: "op", StartedAt: epochStart, Deadline: epochStart.Add(time.Duration(r.pick(90)) * time.Second),
-			Kind:   []ag.OperationKind{ag.OperationSwitchover, ag.OperationFailover, ag.OperationForced, ag.OperationHandover, ag.OperationBootstrap}[r.pick(5)],
-			Phase:  []ag.OperationPhase{ag.PhaseDemoting, ag.PhaseFencing, ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating, "?"}[r.pick(6)],
-			Owner:  []string{"", "controller/1", "controller/2", "direct/x"}[r.pick(4)],
-			Target: append(w.names(), "", "nobody")[r.pick(5)], From: append(w.names(), "")[r.pick(4)],
-			Promises: ag.Promises{Epoch: a.Epoch - int64(r.pick(2)), Replicas: w.names()[:r.pick(len(w.names())+1)]}}
+		a.Operation = &ag.Operation{
+			ID:        "op",
+			StartedAt: epochStart,
+			Deadline:  epochStart.Add(time.Duration(r.pick(90)) * time.Second),
+			Kind: []ag.OperationKind{
+				ag.OperationSwitchover, ag.OperationFailover, ag.OperationForced, ag.OperationHandover,
+				ag.OperationBootstrap,
+			}[r.pick(5)],
+			Phase: []ag.OperationPhase{
+				ag.PhaseDemoting, ag.PhaseFencing, ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating, "?",
+			}[r.pick(6)],
+			Owner:    []string{"", "controller/1", "controller/2", "direct/x"}[r.pick(4)],
+			Target:   append(w.names(), "", "nobody")[r.pick(5)],
+			From:     append(w.names(), "")[r.pick(4)],
+			Promises: ag.Promises{Epoch: a.Epoch - int64(r.pick(2)), Replicas: w.names()[:r.pick(len(w.names())+1)]},
+		}
 	}
 	a.Swaps = int64(r.pick(3))
 }
@@ -135,8 +150,14 @@ func (r *reader) policy(w *world) {
 	w.policy.Preferred = w.names()[min(r.pick(4), len(w.names())):]
 	w.policy.Threshold = time.Duration(r.pick(3)) * 10 * time.Second
 	if r.pick(3) == 2 {
-		w.request = &ag.Request{ID: "r", Kind: requestFailover, Target: append(w.names(), "", "nobody")[r.pick(5)],
-			AllowDataLoss: r.pick(2) == 1, MaxLossSeconds: r.pick(3), ExpectedPrimary: append(w.names(), "")[r.pick(4)]}
+		w.request = &ag.Request{
+			ID:              "r",
+			Kind:            requestFailover,
+			Target:          append(w.names(), "", "nobody")[r.pick(5)],
+			AllowDataLoss:   r.pick(2) == 1,
+			MaxLossSeconds:  r.pick(3),
+			ExpectedPrimary: append(w.names(), "")[r.pick(4)],
+		}
 	}
 }
 
@@ -162,7 +183,12 @@ func (r *reader) replica(x *ag.Replica) {
 func (r *reader) memory(in *Input) {
 	at := func() time.Time { return epochStart.Add(time.Duration(r.pick(120)) * time.Second) }
 	if r.pick(2) == 1 {
-		in.Memory.PrimaryFailure = &ag.Failure{Since: at(), LastStrikeAt: at(), Strikes: int32(r.pick(5)), Renewals: []string{"0", "1"}[r.pick(2)]}
+		in.Memory.PrimaryFailure = &ag.Failure{
+			Since:        at(),
+			LastStrikeAt: at(),
+			Strikes:      int32(r.pick(5)),
+			Renewals:     []string{"0", "1"}[r.pick(2)],
+		}
 	}
 	if r.pick(3) == 2 {
 		in.Memory.BlockedSince = at()
@@ -171,22 +197,42 @@ func (r *reader) memory(in *Input) {
 		in.Memory.LastRoleChangeAt = at()
 	}
 	if r.pick(3) == 2 {
-		in.Memory.Promotion = &ag.Promotion{Replica: "mssql-1", Epoch: in.Authority.Epoch, At: at(), Accepted: r.pick(2) == 1, Msg: []int32{0, ag.MsgNotSynchronized, 41104}[r.pick(3)]}
+		in.Memory.Promotion = &ag.Promotion{
+			Replica:  "mssql-1",
+			Epoch:    in.Authority.Epoch,
+			At:       at(),
+			Accepted: r.pick(2) == 1,
+			Msg:      []int32{0, ag.MsgNotSynchronized, 41104}[r.pick(3)],
+		}
 	}
 	for _, s := range in.Snapshot.Replicas {
 		if r.pick(4) == 3 {
-			in.Memory.Recoveries = append(in.Memory.Recoveries, ag.Recovery{Replica: s.Name, Symptom: ag.SymptomResolving, Since: at(), LastAttemptAt: at(), Attempts: int32(r.pick(30))})
+			in.Memory.Recoveries = append(in.Memory.Recoveries, ag.Recovery{
+				Replica:       s.Name,
+				Symptom:       ag.SymptomResolving,
+				Since:         at(),
+				LastAttemptAt: at(),
+				Attempts:      int32(r.pick(30)),
+			})
 		}
 	}
 	if r.pick(2) == 1 {
 		in.Watch.Epoch = in.Authority.Epoch
 		in.Watch.Renewals = in.Authority.Renewals
 		in.Watch.Seen = time.Duration(r.pick(60)) * time.Second
-		in.Watch.Reads = ag.Reads{From: time.Duration(r.pick(60)) * time.Second, Last: time.Duration(r.pick(60)) * time.Second,
-			Counted: int32(r.pick(5)), CountedAt: time.Duration(r.pick(60)) * time.Second}
+		in.Watch.Reads = ag.Reads{
+			From:      time.Duration(r.pick(60)) * time.Second,
+			Last:      time.Duration(r.pick(60)) * time.Second,
+			Counted:   int32(r.pick(5)),
+			CountedAt: time.Duration(r.pick(60)) * time.Second,
+		}
 	}
 	for _, g := range in.Authority.Unfenced {
-		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.Sighting{Epoch: g.Epoch, Seen: time.Duration(r.pick(60)) * time.Second, From: time.Duration(r.pick(60)) * time.Second})
+		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.Sighting{
+			Epoch: g.Epoch,
+			Seen:  time.Duration(r.pick(60)) * time.Second,
+			From:  time.Duration(r.pick(60)) * time.Second,
+		})
 	}
 	if op := in.Authority.Operation; op != nil {
 		in.Watch.Operation = op.ID + "/" + string(op.Phase) + "/1"

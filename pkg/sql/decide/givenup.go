@@ -19,7 +19,11 @@ func (v *view) endGivenUp(d *draft) bool {
 	}
 	for i, g := range v.auth.GivenUp {
 		r := v.snap.Find(g.Run.Replica)
-		if v.givenUpEnded(g) || !certainlyRun(r, g.Run) || !notPrimary(r) || sameRun(r, v.auth.Holder) || v.stillFencing(g) {
+		if v.givenUpEnded(g) ||
+			!certainlyRun(r, g.Run) ||
+			!notPrimary(r) ||
+			sameRun(r, v.auth.Holder) ||
+			v.stillFencing(g) {
 			continue
 		}
 		next := v.auth.Clone()
@@ -39,7 +43,11 @@ func (v *view) givenUpEnded(g ag.GivenUp) bool {
 		return true
 	}
 	r := v.snap.Find(g.Run.Replica)
-	return reached(r) && r.Manager.Reach == ag.ReachOK && r.Manager.Nonce != "" && r.Manager.Nonce != g.Run.Nonce && r.Manager.HasVolumeLock
+	return reached(r) &&
+		r.Manager.Reach == ag.ReachOK &&
+		r.Manager.Nonce != "" &&
+		r.Manager.Nonce != g.Run.Nonce &&
+		r.Manager.HasVolumeLock
 }
 
 // stillFencing: the grant is in unfenced, where phase fencing ends it; its FAILOVER may not have expired.

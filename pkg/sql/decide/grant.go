@@ -43,8 +43,12 @@ func (v *view) grant(g grant) ag.Authority {
 		}
 		next.Unfenced = append(next.Unfenced, e)
 		if promoted {
-			next.GivenUp = append(withoutGivenUp(next.GivenUp, prev.Replica), ag.GivenUp{Epoch: v.auth.Epoch, Run: prev,
-				Before: v.recordedSequence(prev.Replica), Ended: g.previous == ag.ProofDeath})
+			next.GivenUp = append(withoutGivenUp(next.GivenUp, prev.Replica), ag.GivenUp{
+				Epoch:  v.auth.Epoch,
+				Run:    prev,
+				Before: v.recordedSequence(prev.Replica),
+				Ended:  g.previous == ag.ProofDeath,
+			})
 		}
 	}
 	if !g.planned {
@@ -65,7 +69,11 @@ func (v *view) grant(g grant) ag.Authority {
 // phase promoting, the first in which the candidate could acknowledge anything: until
 // then the commits to be found were made under the recorded rule.
 func (v *view) weaker(r *ag.Replica) ag.CommitRule {
-	rule := ag.CommitRule{Number: v.auth.Rule.Number, K: v.auth.Rule.K, Set: append([]ag.Member(nil), v.auth.Rule.Set...)}
+	rule := ag.CommitRule{
+		Number: v.auth.Rule.Number,
+		K:      v.auth.Rule.K,
+		Set:    append([]ag.Member(nil), v.auth.Rule.Set...),
+	}
 	changed := false
 	if r.Local.RequiredToCommit < rule.K && !v.without("weaker") {
 		rule.K = r.Local.RequiredToCommit
@@ -144,11 +152,24 @@ func (v *view) unsealed(to *ag.Replica, epoch int64, lastPrimary bool) string {
 }
 
 // newOperation is the record of an operation before its first effect.
-func (v *view) newOperation(kind ag.OperationKind, phase ag.OperationPhase, from, target, cause string, limit time.Duration, req *ag.Request) *ag.Operation {
+func (v *view) newOperation(
+	kind ag.OperationKind,
+	phase ag.OperationPhase,
+	from, target, cause string,
+	limit time.Duration,
+	req *ag.Request,
+) *ag.Operation {
 	op := &ag.Operation{
-		ID:   fmt.Sprintf("%s-%d-%d", kind, v.auth.Epoch, v.now.Unix()),
-		Kind: kind, Phase: phase, From: from, Target: target, First: target, Owner: v.in.Observer, Cause: cause,
-		StartedAt: v.now, Deadline: v.now.Add(limit),
+		ID:        fmt.Sprintf("%s-%d-%d", kind, v.auth.Epoch, v.now.Unix()),
+		Kind:      kind,
+		Phase:     phase,
+		From:      from,
+		Target:    target,
+		First:     target,
+		Owner:     v.in.Observer,
+		Cause:     cause,
+		StartedAt: v.now,
+		Deadline:  v.now.Add(limit),
 	}
 	if req != nil {
 		op.RequestID = req.ID

@@ -21,7 +21,8 @@ func ruleHandover(v *view, d *draft) bool {
 	}
 	target := v.plannedTarget()
 	if target == "" {
-		d.find(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s", why, v.readinessText(p.Name))
+		d.find(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
+			why, v.readinessText(p.Name))
 		d.soon("a replica that can take over")
 		return false
 	}

@@ -42,7 +42,9 @@ func ruleIsolated(v *view, d *draft) bool {
 		return false
 	}
 	if last := v.in.Memory.IsolatedAt; !last.IsZero() && elapsed(last, v.now) < isolationPause {
-		return v.staysIsolated(d, p, "before "+humanize.RFC3339(last.Add(isolationPause))+", ten minutes after the last failover for this reason")
+		return v.staysIsolated(d, p,
+			"before "+humanize.RFC3339(last.Add(isolationPause))+
+				", ten minutes after the last failover for this reason")
 	}
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit", p.Name, v.pol.EndpointPort())
 	if b.winner != "" {
@@ -52,7 +54,11 @@ func ruleIsolated(v *view, d *draft) bool {
 	// The record says that commits may have waited for no secondary. Only a comparison with the primary
 	// itself (R20) can prove another replica complete, and a switchover repeats it after OFFLINE.
 	for _, t := range v.secondaries(p) {
-		if isPrimary(p) && v.mayWin(t, false).none() && v.disputed().none() && unmarked(t) == "" && v.incomplete(t, p) == "" {
+		if isPrimary(p) &&
+			v.mayWin(t, false).none() &&
+			v.disputed().none() &&
+			unmarked(t) == "" &&
+			v.incomplete(t, p) == "" {
 			d.d.Memory.IsolatedAt = v.now
 			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.pol.SwitchoverMax, nil)
 		}
@@ -62,7 +68,8 @@ func ruleIsolated(v *view, d *draft) bool {
 
 // staysIsolated tells people why the failover that they expect does not happen.
 func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
-	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s %s. %s", advice.NotReplaced, why, checkNetwork(v.pol))
+	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s %s. %s",
+		advice.NotReplaced, why, checkNetwork(v.pol))
 	return false
 }
 

@@ -8,7 +8,10 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 // Lease loses it at once.
 func ruleLabels(v *view, d *draft) bool {
 	primary := v.publishable()
-	if p := v.snap.Find(primary); v.without("old label first") && p != nil && p.Pod.Exists && p.Pod.RoleLabel != ag.RolePrimary {
+	if p := v.snap.Find(primary); v.without("old label first") &&
+		p != nil &&
+		p.Pod.Exists &&
+		p.Pod.RoleLabel != ag.RolePrimary {
 		d.label(primary, ag.RolePrimary)
 	}
 	for i := range v.snap.Replicas {
@@ -21,7 +24,10 @@ func ruleLabels(v *view, d *draft) bool {
 		d.label(primary, ag.RolePrimary)
 	}
 	// After a manual failover there is no operation that asks for the next pass.
-	if p := v.primary(); p != nil && primary == "" && v.auth.Operation == nil && elapsed(v.in.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
+	if p := v.primary(); p != nil &&
+		primary == "" &&
+		v.auth.Operation == nil &&
+		elapsed(v.in.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
 		d.soon("the databases of %s to come ONLINE", p.Name)
 	}
 	return false

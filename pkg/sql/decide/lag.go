@@ -36,8 +36,8 @@ func ruleLag(v *view, d *draft) bool {
 	return false
 }
 
-// lagNow is how far a secondary is behind the primary that writes. Of a copy that is not SYNCHRONIZED the server says too
-// little after its clock went back, which only its manager knows.
+// lagNow is how far a secondary is behind the primary that writes. Of a copy that is not SYNCHRONIZED the server says
+// too little after its clock went back, which only its manager knows.
 func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 	seconds, known := lagOf(r)
 	report := v.newestReport()
@@ -49,9 +49,9 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 	return max(seconds, reported), known
 }
 
-// lastAuthority is the latest moment, by this process' clock, at which the primary that it saw last can have had a proof
-// of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews the Lease
-// or its peers confirm it.
+// lastAuthority is the latest moment, by this process' clock, at which the primary that it saw last can have had a
+// proof of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews
+// the Lease or its peers confirm it.
 func (v *view) lastAuthority() (until time.Duration, died bool) {
 	now := v.in.Clock.Ended
 	w := v.watch
@@ -87,15 +87,17 @@ func (v *view) tooFarBehind(r *ag.Replica) string {
 	}
 	switch {
 	case unknown != "":
-		return fmt.Sprintf("how far it was behind is not known, because %s; maxReplicationLagSeconds allows %d", unknown, v.pol.MaxLag/second)
+		return fmt.Sprintf("how far it was behind is not known, because %s; maxReplicationLagSeconds allows %d",
+			unknown, v.pol.MaxLag/second)
 	case most > v.pol.MaxLag:
-		return fmt.Sprintf("it may lack up to %ds of commits; maxReplicationLagSeconds allows %d", (most+second-1)/second, v.pol.MaxLag/second)
+		return fmt.Sprintf("it may lack up to %ds of commits; maxReplicationLagSeconds allows %d",
+			(most+second-1)/second, v.pol.MaxLag/second)
 	}
 	return ""
 }
 
-// seenLoss is what the replica lacked when this process last heard the primary speak of it, and what the primary can have
-// acknowledged since: until it was seen to be dead, or else for the full wait after its last proof.
+// seenLoss is what the replica lacked when this process last heard the primary speak of it, and what the primary can
+// have acknowledged since: until it was seen to be dead, or else for the full wait after its last proof.
 func (v *view) seenLoss(replica string) (time.Duration, bool) {
 	i := slices.IndexFunc(v.watch.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
 	if i < 0 || len(v.auth.MaybePrimary) > 0 || len(v.auth.ByHand) > 0 {
@@ -110,8 +112,8 @@ func (v *view) seenLoss(replica string) (time.Duration, bool) {
 	return most, died || !v.auth.NoWriteLease
 }
 
-// reportedLoss is the lag in the newest report plus the full wait, or why that is no bound. Every proof of authority comes
-// with a report, and nothing is acknowledged later than D after the last proof (R7).
+// reportedLoss is the lag in the newest report plus the full wait, or why that is no bound. Every proof of authority
+// comes with a report, and nothing is acknowledged later than D after the last proof (R7).
 func (v *view) reportedLoss(replica string) (most time.Duration, unknown string) {
 	r := v.newestReport()
 	switch {
@@ -136,15 +138,17 @@ func (v *view) reportedLoss(replica string) (most time.Duration, unknown string)
 func (v *view) newestReport() *ag.LagReport {
 	newest := v.auth.Lag
 	for i := range v.snap.Replicas {
-		if m := &v.snap.Replicas[i].Manager; m.Reach == ag.ReachOK && m.Lag.Report.Newer(newest) && !v.without("lag failsafe") {
+		if m := &v.snap.Replicas[i].Manager; m.Reach == ag.ReachOK &&
+			m.Lag.Report.Newer(newest) &&
+			!v.without("lag failsafe") {
 			newest = m.Lag.Report
 		}
 	}
 	return newest
 }
 
-// writerAfter tells whether a server may have been primary in a later grant than that of the report. Grants to mere nominees
-// do not count. A promotion of the same replica shows in its recorded sequence number.
+// writerAfter tells whether a server may have been primary in a later grant than that of the report. Grants to mere
+// nominees do not count. A promotion of the same replica shows in its recorded sequence number.
 func (v *view) writerAfter(r *ag.LagReport) bool {
 	a := v.auth
 	switch {
@@ -152,7 +156,8 @@ func (v *view) writerAfter(r *ag.LagReport) bool {
 		return true
 	case r.Epoch == a.Epoch:
 		return false
-	case a.Holder.Replica == r.Replica, slices.ContainsFunc(a.GivenUp, func(g ag.GivenUp) bool { return g.Epoch > r.Epoch }):
+	case a.Holder.Replica == r.Replica,
+		slices.ContainsFunc(a.GivenUp, func(g ag.GivenUp) bool { return g.Epoch > r.Epoch }):
 		return true
 	}
 	recorded := v.recordedSequence(r.Replica)
@@ -179,6 +184,7 @@ func (v *view) provenUnheard(r *ag.LagReport) string {
 	if len(r.Peers)-asked < r.Need && v.together(r.Replica, recorded) == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s may have kept writing with the confirmation of %s, whose instance manager is down, has restarted or is older",
+	return fmt.Sprintf("%s may have kept writing with the confirmation of %s, whose instance manager is down, "+
+		"has restarted or is older",
 		r.Replica, cmp.Or(strings.Join(mute, " or "), "a former replica"))
 }

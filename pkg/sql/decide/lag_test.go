@@ -19,44 +19,78 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		want   string
 	}{
 		"within the limit": {change: func(*Input) {}, want: ""},
-		"beyond it":        {change: func(in *Input) { in.Authority.Lag.Behind["mssql-1"] = 7 }, want: "it may lack up to 31s of commits; maxReplicationLagSeconds allows 30"},
-		"a peer has heard more": {change: func(in *Input) {
-			r := *in.Authority.Lag
-			r.At = time.Hour
-			r.Behind = map[string]int64{"mssql-1": 100}
-			peer(in).Lag.Report = &r
-		}, want: "up to 124s"},
-		"an older primary":     {change: func(in *Input) { in.Authority.Lag = nil }, want: "has not reported it"},
-		"no value":             {change: func(in *Input) { in.Authority.Lag.Behind = nil }, want: "has not reported it"},
+		"beyond it": {
+			change: func(in *Input) { in.Authority.Lag.Behind["mssql-1"] = 7 },
+			want:   "it may lack up to 31s of commits; maxReplicationLagSeconds allows 30",
+		},
+		"a peer has heard more": {
+			change: func(in *Input) {
+				r := *in.Authority.Lag
+				r.At = time.Hour
+				r.Behind = map[string]int64{"mssql-1": 100}
+				peer(in).Lag.Report = &r
+			},
+			want: "up to 124s",
+		},
+		"an older primary": {change: func(in *Input) { in.Authority.Lag = nil }, want: "has not reported it"},
+		"no value": {
+			change: func(in *Input) { in.Authority.Lag.Behind = nil },
+			want:   "has not reported it",
+		},
 		"a peer has restarted": {change: func(in *Input) { peer(in).Lag.Complete = false }, want: vouched},
 		"a peer is down":       {change: func(in *Input) { peer(in).Reach = ag.ReachTimeout }, want: vouched},
-		"one peer of two that it needs": {change: func(in *Input) {
-			peer(in).Reach = ag.ReachTimeout
-			in.Authority.Lag.Need = 2
-			in.Authority.Rule.K = 0
-		}, want: ""},
-		"the record needs fewer": {change: func(in *Input) {
-			peer(in).Reach = ag.ReachTimeout
-			in.Authority.Lag.Need = 2
-		}, want: vouched},
-		"it needs no peer":      {change: func(in *Input) { in.Authority.Lag.Need = 0 }, want: "without any other replica"},
+		"one peer of two that it needs": {
+			change: func(in *Input) {
+				peer(in).Reach = ag.ReachTimeout
+				in.Authority.Lag.Need = 2
+				in.Authority.Rule.K = 0
+			},
+			want: "",
+		},
+		"the record needs fewer": {
+			change: func(in *Input) {
+				peer(in).Reach = ag.ReachTimeout
+				in.Authority.Lag.Need = 2
+			},
+			want: vouched,
+		},
+		"it needs no peer": {
+			change: func(in *Input) { in.Authority.Lag.Need = 0 },
+			want:   "without any other replica",
+		},
 		"no write lease":        {change: func(in *Input) { in.Authority.NoWriteLease = true }, want: "no write lease"},
 		"a nominee since":       {change: nominated, want: ""},
 		"another primary since": {change: func(in *Input) { in.Authority.LastPrimary = "mssql-2" }, want: later},
-		"perhaps another one":   {change: func(in *Input) { in.Authority.MaybePrimary = []string{"mssql-2"} }, want: later},
-		"itself again":          {change: func(in *Input) { nominated(in); in.Authority.Sequences[0].Sequence++ }, want: later},
-		"perhaps itself again":  {change: func(in *Input) { nominated(in); in.Authority.GivenUp = []ag.GivenUp{{Epoch: in.Authority.Epoch}} }, want: later},
+		"perhaps another one": {
+			change: func(in *Input) { in.Authority.MaybePrimary = []string{"mssql-2"} },
+			want:   later,
+		},
+		"itself again": {
+			change: func(in *Input) { nominated(in); in.Authority.Sequences[0].Sequence++ },
+			want:   later,
+		},
+		"perhaps itself again": {
+			change: func(in *Input) { nominated(in); in.Authority.GivenUp = []ag.GivenUp{{Epoch: in.Authority.Epoch}} },
+			want:   later,
+		},
 	} {
 		in := orphanedInput(t)
 		in.Policy.MaxLag = 30 * time.Second
 		in.Watch = ag.Watch{}
 		in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-0", Sequence: 9}}
-		in.Authority.Lag = &ag.LagReport{Replica: "mssql-0", Epoch: in.Authority.Epoch, Sequence: 9,
-			Peers: []string{"mssql-1", "mssql-2"}, Need: 1, Behind: map[string]int64{"mssql-1": 5}}
+		in.Authority.Lag = &ag.LagReport{
+			Replica:  "mssql-0",
+			Epoch:    in.Authority.Epoch,
+			Sequence: 9,
+			Peers:    []string{"mssql-1", "mssql-2"},
+			Need:     1,
+			Behind:   map[string]int64{"mssql-1": 5},
+		}
 		in.Snapshot.Find("mssql-1").Manager.Lag.Complete, peer(&in).Lag.Complete = true, true
 		tt.change(&in)
 		v := newView(in)
-		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) || (tt.want == "" && got != "") {
+		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) ||
+			(tt.want == "" && got != "") {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}

@@ -20,16 +20,20 @@ func unmarked(r *ag.Replica) string {
 }
 
 func refuseUnmarked(r *ag.Replica) refusal {
-	return refuse("R13", "by its own configuration database %s is not synchronized here: the last primary continued without it", unmarked(r))
+	return refuse("R13",
+		"by its own configuration database %s is not synchronized here: the last primary continued without it",
+		unmarked(r))
 }
 
 // leftOut: r is not marked as synchronized, and one of the others has more log, was primary, or is marked.
-// Positions do not clear it: they may be of two recovery forks, and a former primary may show that of its slowest secondary.
+// Positions do not clear it: they may be of two recovery forks, and a former primary may show that of its
+// slowest secondary.
 func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
 	wrote := v.mayHaveWritten()
 	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
 	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
-		complete := o.Name != r.Name && (contains(wrote, o.Name) || (unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence))
+		complete := o.Name != r.Name &&
+			(contains(wrote, o.Name) || (unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence))
 		return onlyBehind(r, o) || (complete && !newest)
 	})
 }
@@ -40,7 +44,10 @@ func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
 	var names []string
 	for _, s := range numbers {
 		out := v.wasLeftOut(s.Replica)
-		if r := v.snap.Find(s.Replica); reached(r) && v.itself(r).none() && r.Local.Sequence == s.Sequence && len(r.Local.Databases) > 0 {
+		if r := v.snap.Find(s.Replica); reached(r) &&
+			v.itself(r).none() &&
+			r.Local.Sequence == s.Sequence &&
+			len(r.Local.Databases) > 0 {
 			out = unmarked(r) != ""
 		}
 		if out {

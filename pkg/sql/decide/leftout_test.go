@@ -31,18 +31,30 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		winner string
 	}{
 		"the same position": {change: func(*Input, *ag.Database, *ag.Database) {}, winner: ""},
-		"another recovery fork": {change: func(_ *Input, last, own *ag.Database) {
-			last.RecoveryFork = "new"
-			own.RecoveryFork = "old"
-		}, winner: ""},
+		"another recovery fork": {
+			change: func(_ *Input, last, own *ag.Database) {
+				last.RecoveryFork = "new"
+				own.RecoveryFork = "old"
+			},
+			winner: "",
+		},
 		"no position": {change: func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, winner: ""},
-		"no position, but marked": {change: func(_ *Input, last, own *ag.Database) {
-			last.HardenedLSN = ""
-			own.FailoverReady = true
-		}, winner: "mssql-1"},
-		"left by a FORCE": {change: func(in *Input, _, _ *ag.Database) {
-			in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
-		}, winner: ""},
+		"no position, but marked": {
+			change: func(_ *Input, last, own *ag.Database) {
+				last.HardenedLSN = ""
+				own.FailoverReady = true
+			},
+			winner: "mssql-1",
+		},
+		"left by a FORCE": {
+			change: func(in *Input, _, _ *ag.Database) {
+				in.Authority.Notes = &ag.Notes{
+					MayHoldMore: []string{"mssql-1"},
+					Term:        ag.Term{Epoch: in.Authority.Epoch},
+				}
+			},
+			winner: "",
+		},
 	} {
 		for _, stale := range [][]string{nil, {"mssql-0"}} {
 			in := settledInput(t)

@@ -145,7 +145,8 @@ func ruleMemory(v *view, d *draft) bool {
 		}
 	case len(blocks) > 0 && m.BlockedSince.IsZero():
 		m.BlockedSince = v.now
-		d.event(ag.EventWarning, ag.EventBlocked, "Clients cannot write, and no replica is promoted: %s", blocks[0].Message)
+		d.event(ag.EventWarning, ag.EventBlocked, "Clients cannot write, and no replica is promoted: %s",
+			blocks[0].Message)
 	case writing && !m.BlockedSince.IsZero():
 		m.BlockedSince = time.Time{}
 		d.event(ag.EventNormal, ag.EventUnblocked, "The group can be written again")
@@ -155,7 +156,9 @@ func ruleMemory(v *view, d *draft) bool {
 	}
 	var keep []ag.Refusal
 	for _, r := range m.Refusals {
-		if rep := v.snap.Find(r.Replica); !writing && (rep == nil || !reached(rep) || rep.Local.Sequence == r.Sequence) && elapsed(r.At, v.now) < refusalHolds {
+		if rep := v.snap.Find(r.Replica); !writing &&
+			(rep == nil || !reached(rep) || rep.Local.Sequence == r.Sequence) &&
+			elapsed(r.At, v.now) < refusalHolds {
 			keep = append(keep, r)
 		}
 	}

@@ -62,7 +62,11 @@ func reachedNumber(list []ag.ReplicaSequence, r *ag.Replica) []ag.ReplicaSequenc
 // caughtUp: the primary has seen every copy of this synchronous replica SYNCHRONIZED
 // under itself.
 func (v *view) caughtUp(r *ag.Replica) bool {
-	if r.Mode != ag.ModeSynchronous || !reached(r) || r.Local.Role != ag.RoleSecondary || !v.itself(r).none() || r.Local.Sequence <= 0 {
+	if r.Mode != ag.ModeSynchronous ||
+		!reached(r) ||
+		r.Local.Role != ag.RoleSecondary ||
+		!v.itself(r).none() ||
+		r.Local.Sequence <= 0 {
 		return false
 	}
 	if r.Remote != nil && len(r.Remote.Databases) == 0 && len(v.pol.Databases) > 0 {
@@ -99,7 +103,9 @@ func (v *view) staleAbsent(next *ag.Authority, to *ag.Replica) {
 func (v *view) staleRivals(next *ag.Authority, p *ag.Replica) {
 	for _, name := range v.auth.Rule.Names() {
 		r := v.snap.Find(name)
-		if v.pol.External && name != p.Name && (!v.answersOwnVolume(r).none() || r.Local.Sequence>>32 >= p.Local.Sequence>>32) {
+		if v.pol.External &&
+			name != p.Name &&
+			(!v.answersOwnVolume(r).none() || r.Local.Sequence>>32 >= p.Local.Sequence>>32) {
 			next.Stale = with(next.Stale, name)
 		}
 	}

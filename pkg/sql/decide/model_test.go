@@ -65,21 +65,22 @@ type server struct {
 	downUntil   time.Duration
 
 	// process
-	version     string
-	up          bool
-	frozen      bool
-	role        ag.Role
-	becoming    time.Duration // PRIMARY at that time, 0 when not under way
-	cfg         config
-	log         []int
-	dbState     ag.DatabaseState
-	audit       ag.DatabaseState // of a second database, where there is one
-	damaged     bool             // dbState shows on a secondary too
-	leaseEnd    time.Duration
-	endpoint    ag.EndpointState
-	latched     bool          // 41104
-	latchedTill time.Duration // it ends by repetition at that time, where it was taken offline; 0: only with both endpoints
-	tail        bool          // its log ends with what OFFLINE wrote
+	version  string
+	up       bool
+	frozen   bool
+	role     ag.Role
+	becoming time.Duration // PRIMARY at that time, 0 when not under way
+	cfg      config
+	log      []int
+	dbState  ag.DatabaseState
+	audit    ag.DatabaseState // of a second database, where there is one
+	damaged  bool             // dbState shows on a secondary too
+	leaseEnd time.Duration
+	endpoint ag.EndpointState
+	latched  bool // 41104
+	// it ends by repetition at that time, where it was taken offline; 0: only with both endpoints
+	latchedTill time.Duration
+	tail        bool // its log ends with what OFFLINE wrote
 	suspend     bool
 	deaf        bool                     // as PRIMARY it does not believe in its promotion any more: nobody may follow
 	leftBehind  bool                     // its copy was left behind by DROP, and does not belong to the group
@@ -162,7 +163,8 @@ type world struct {
 	tail        bool
 	lateAnswers bool // the answer to FAILOVER does not come in time: it is carried out all the same
 	slow        time.Duration
-	// showsPending: operational_state shows a promotion that is under way. showsRedo: so does a redo queue that shrinks.
+	// showsPending: operational_state shows a promotion that is under way. showsRedo: so does a redo
+	// queue that shrinks.
 	showsPending, showsRedo bool
 	apiOff                  bool
 	labelsOff               bool
@@ -174,15 +176,39 @@ type world struct {
 }
 
 func newWorld(n int, opts ...func(*world)) *world {
-	w := &world{cuts: map[string]bool{}, acked: map[int]bool{}, lost: map[int]bool{}, next: 1, writes: true,
-		observer: "controller/1", ctlUp: true, slow: recoveryTime}
+	w := &world{
+		cuts:     map[string]bool{},
+		acked:    map[int]bool{},
+		lost:     map[int]bool{},
+		next:     1,
+		writes:   true,
+		observer: "controller/1",
+		ctlUp:    true,
+		slow:     recoveryTime,
+	}
 	w.policy = ag.Policy{
-		Group: "AG1", UID: crUID, External: true, AutoFailover: true, Threshold: 30 * time.Second,
-		FailsafeHold: 5 * time.Minute, MinBetween: 60 * time.Second, Stability: 5 * time.Minute,
-		SwitchoverMax: 60 * time.Second, K: -1, RelaxAfter: 15 * time.Second, Initialized: true,
-		Handover: true, HandoverMax: 30 * time.Second,
-		Timing: ag.Timing{Renew: 2 * time.Second, Call: 1500 * time.Millisecond, A: 5 * time.Second,
-			Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond},
+		Group:         "AG1",
+		UID:           crUID,
+		External:      true,
+		AutoFailover:  true,
+		Threshold:     30 * time.Second,
+		FailsafeHold:  5 * time.Minute,
+		MinBetween:    60 * time.Second,
+		Stability:     5 * time.Minute,
+		SwitchoverMax: 60 * time.Second,
+		K:             -1,
+		RelaxAfter:    15 * time.Second,
+		Initialized:   true,
+		Handover:      true,
+		HandoverMax:   30 * time.Second,
+		Timing: ag.Timing{
+			Renew: 2 * time.Second,
+			Call:  1500 * time.Millisecond,
+			A:     5 * time.Second,
+			Q:     2 * time.Second,
+			L:     15 * time.Second,
+			M:     1500 * time.Millisecond,
+		},
 	}
 	for i := range n {
 		w.servers = append(w.servers, w.newServer(i, ag.ModeSynchronous))
@@ -191,7 +217,12 @@ func newWorld(n int, opts ...func(*world)) *world {
 		o(w)
 	}
 	for _, s := range w.servers {
-		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{Name: s.name, Ordinal: s.ordinal, Mode: s.mode, Auto: s.auto})
+		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
+			Name:    s.name,
+			Ordinal: s.ordinal,
+			Mode:    s.mode,
+			Auto:    s.auto,
+		})
 	}
 	w.bootstrap()
 	return w
@@ -206,9 +237,17 @@ func withAsync(w *world) {
 }
 
 func (w *world) newServer(i int, mode ag.Mode) *server {
-	s := &server{name: fmt.Sprintf("mssql-%d", i), ordinal: i, mode: mode, auto: mode == ag.ModeSynchronous,
-		node: fmt.Sprintf("node-%d", i), pvc: fmt.Sprintf("pvc-%d", i), endpoint: ag.EndpointStarted,
-		dbState: ag.DatabaseOnline, lastSeen: map[string]time.Duration{}}
+	s := &server{
+		name:     fmt.Sprintf("mssql-%d", i),
+		ordinal:  i,
+		mode:     mode,
+		auto:     mode == ag.ModeSynchronous,
+		node:     fmt.Sprintf("node-%d", i),
+		pvc:      fmt.Sprintf("pvc-%d", i),
+		endpoint: ag.EndpointStarted,
+		dbState:  ag.DatabaseOnline,
+		lastSeen: map[string]time.Duration{},
+	}
 	w.newPod(s)
 	return s
 }
@@ -274,8 +313,16 @@ func (w *world) bootstrap() {
 	p.order = 1
 	p.label = ag.RolePrimary
 	w.promotions = 1
-	w.lease = ag.Authority{Exists: true, AGUID: crUID, Holder: w.run(p), Epoch: 1, LastPrimary: p.name, GroupID: groupID, Renewals: "0",
-		Notes: &ag.Notes{Term: ag.Term{Epoch: 1}}}
+	w.lease = ag.Authority{
+		Exists:      true,
+		AGUID:       crUID,
+		Holder:      w.run(p),
+		Epoch:       1,
+		LastPrimary: p.name,
+		GroupID:     groupID,
+		Renewals:    "0",
+		Notes:       &ag.Notes{Term: ag.Term{Epoch: 1}},
+	}
 	w.lease.Rule = ag.CommitRule{Number: 1, K: k}
 	for _, s := range w.servers {
 		if s != p {
@@ -343,7 +390,12 @@ func (w *world) connected(p, f *server) bool {
 // follows: f takes log and configuration from p: it is a SECONDARY whose newest known
 // configuration is not of a later primary.
 func (w *world) follows(p, f *server) bool {
-	if !w.connected(p, f) || p.deaf || f.role != ag.RoleSecondary || f.suspend || f.cfg.seq>>32 > p.cfg.seq>>32 || (w.flat && f.cfg.seq > p.cfg.seq) {
+	if !w.connected(p, f) ||
+		p.deaf ||
+		f.role != ag.RoleSecondary ||
+		f.suspend ||
+		f.cfg.seq>>32 > p.cfg.seq>>32 ||
+		(w.flat && f.cfg.seq > p.cfg.seq) {
 		return false
 	}
 	if w.stays && f.calls != "" && f.calls != p.name {
@@ -755,8 +807,15 @@ func (w *world) keep(s *server) {
 		}
 	}
 	want := lease.RuleWant{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
-	seen := lease.RuleSeen{Record: w.lease.Rule, ServerK: s.cfg.k, Self: s.name, Configured: w.configured(), Synchronized: synced,
-		PromotedAt: s.mgr.GrantedAt, PromotedKnown: w.lease.Epoch > 1}
+	seen := lease.RuleSeen{
+		Record:        w.lease.Rule,
+		ServerK:       s.cfg.k,
+		Self:          s.name,
+		Configured:    w.configured(),
+		Synchronized:  synced,
+		PromotedAt:    s.mgr.GrantedAt,
+		PromotedKnown: w.lease.Epoch > 1,
+	}
 	for _, f := range w.servers {
 		if !w.follows(s, f) && !w.oldManagers {
 			seen.Disconnected = append(seen.Disconnected, f.name)

@@ -14,7 +14,11 @@ func (w *world) snapshot() ag.Snapshot {
 	snap := ag.Snapshot{ObservedAt: epochStart.Add(w.now)}
 	var primary *server
 	for _, s := range w.servers {
-		if w.alive(s) && !s.frozen && s.role == ag.RolePrimary && w.linked("controller", s.name) && (primary == nil || s.name == w.lease.Holder.Replica) {
+		if w.alive(s) &&
+			!s.frozen &&
+			s.role == ag.RolePrimary &&
+			w.linked("controller", s.name) &&
+			(primary == nil || s.name == w.lease.Holder.Replica) {
 			primary = s // of several the one that the Lease names, as it is observed
 		}
 	}
@@ -28,13 +32,29 @@ func (w *world) snapshot() ag.Snapshot {
 func (w *world) replica(s, primary *server) ag.Replica {
 	r := ag.Replica{Name: s.name, Ordinal: s.ordinal, Mode: s.mode, Auto: s.auto, Fenced: s.fenced}
 	reach := w.alive(s) && w.linked("controller", s.name)
-	r.Pod = ag.Pod{Exists: !s.gone, UID: s.podUID, Node: s.node, NodeReady: true, BootID: fmt.Sprintf("boot-%d", s.boot), Terminating: s.terminating, EndedBy: s.endedBy,
-		RoleLabel: s.label, PVCUID: s.pvc, NodeDraining: s.draining}
+	r.Pod = ag.Pod{
+		Exists:       !s.gone,
+		UID:          s.podUID,
+		Node:         s.node,
+		NodeReady:    true,
+		BootID:       fmt.Sprintf("boot-%d", s.boot),
+		Terminating:  s.terminating,
+		EndedBy:      s.endedBy,
+		RoleLabel:    s.label,
+		PVCUID:       s.pvc,
+		NodeDraining: s.draining,
+	}
 	if s.gone {
 		r.Pod = ag.Pod{}
 	}
-	r.Pod.Container = ag.Container{ID: s.containerID, Running: s.up, StartedAt: epochStart.Add(s.started),
-		TerminatedID: s.terminated, TerminatedReason: s.reason, Restarts: int32(s.containers - 1)}
+	r.Pod.Container = ag.Container{
+		ID:               s.containerID,
+		Running:          s.up,
+		StartedAt:        epochStart.Add(s.started),
+		TerminatedID:     s.terminated,
+		TerminatedReason: s.reason,
+		Restarts:         int32(s.containers - 1),
+	}
 	if !w.linked(s.name, "api") {
 		// The kubelet is on the same node: what it last said is all there is.
 		r.Pod.Container.Running = true
@@ -81,10 +101,15 @@ func (w *world) replica(s, primary *server) ag.Replica {
 				if primary.audit != ag.DatabaseOnline {
 					state = ag.SyncNotSynchronizing
 				}
-				rem.Databases = append(rem.Databases, ag.Database{Name: "audit", Sync: state, FailoverReady: primary.cfg.has(s.name)})
+				rem.Databases = append(rem.Databases, ag.Database{
+					Name:          "audit",
+					Sync:          state,
+					FailoverReady: primary.cfg.has(s.name),
+				})
 			}
 			if s.suspend && w.held {
-				rem.Connected, rem.Databases[0].Suspended, rem.Databases[0].SuspendReason = w.connected(primary, s), true, ag.SuspendedByPartner
+				rem.Connected, rem.Databases[0].Suspended, rem.Databases[0].SuspendReason = w.connected(primary, s),
+					true, ag.SuspendedByPartner
 			}
 		}
 		if w.hidden {
@@ -117,8 +142,18 @@ func (w *world) probe(s *server, m *ag.Manager) {
 }
 
 func (w *world) local(s *server) ag.Local {
-	l := ag.Local{Reach: ag.ReachOK, ServerName: strings.ToUpper(s.name), Version: s.version, Role: s.role, GroupID: groupID, Sequence: s.cfg.seq,
-		RequiredToCommit: s.cfg.k, Configured: w.configured(), LeaseEnabled: !w.noLease, Endpoint: s.endpoint}
+	l := ag.Local{
+		Reach:            ag.ReachOK,
+		ServerName:       strings.ToUpper(s.name),
+		Version:          s.version,
+		Role:             s.role,
+		GroupID:          groupID,
+		Sequence:         s.cfg.seq,
+		RequiredToCommit: s.cfg.k,
+		Configured:       w.configured(),
+		LeaseEnabled:     !w.noLease,
+		Endpoint:         s.endpoint,
+	}
 	if s.role == ag.RoleResolving && s.becoming == 0 && w.showsOffline {
 		l.OperationalState = ag.OperationalOffline
 	}
@@ -142,7 +177,14 @@ func (w *world) local(s *server) ag.Local {
 		if s.tail && s.role == ag.RoleResolving {
 			lsn++
 		}
-		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, HardenedLSN: fmt.Sprintf("%d", lsn+1000), RecoveryFork: "fork", Joined: true, FailoverReady: s.cfg.has(s.name)}
+		db := ag.Database{
+			Name:          "orders",
+			State:         ag.DatabaseOnline,
+			HardenedLSN:   fmt.Sprintf("%d", lsn+1000),
+			RecoveryFork:  "fork",
+			Joined:        true,
+			FailoverReady: s.cfg.has(s.name),
+		}
 		if s.role == ag.RolePrimary || s.damaged {
 			db.State = s.dbState
 		}
@@ -155,7 +197,12 @@ func (w *world) local(s *server) ag.Local {
 		}
 		l.Databases = []ag.Database{db}
 		if s.audit != "" {
-			l.Databases = append(l.Databases, ag.Database{Name: "audit", State: s.audit, Joined: true, FailoverReady: db.FailoverReady})
+			l.Databases = append(l.Databases, ag.Database{
+				Name:          "audit",
+				State:         s.audit,
+				Joined:        true,
+				FailoverReady: db.FailoverReady,
+			})
 		}
 		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, Grouped: !s.leftBehind}}
 	}

@@ -45,7 +45,9 @@ func (v *view) unchecked(r *ag.Replica) bool {
 	if v.without("unchecked") {
 		return false
 	}
-	return v.lost() != "" || (v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name)) || (!v.kept() && v.notSeenFollowing(r))
+	return v.lost() != "" ||
+		(v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name)) ||
+		(!v.kept() && v.notSeenFollowing(r))
 }
 
 // leftByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork than the primary's
@@ -68,7 +70,8 @@ func (v *view) forcedUnseen(r *ag.Replica) bool {
 		if own == nil || own.Suspended {
 			return false
 		}
-		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) || (reasonHidden(r, db) && ag.OtherFork(own, &db))
+		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
+			(reasonHidden(r, db) && ag.OtherFork(own, &db))
 	})
 }
 
@@ -84,7 +87,9 @@ func suspendedByForce(r *ag.Replica, db ag.Database) bool {
 
 // leftBehind: the reason of this suspended copy says that the primary's log has gone another way.
 func leftBehind(db ag.Database) bool {
-	return db.SuspendReason == ag.SuspendedByPartner || db.SuspendReason == ag.SuspendedLogsDiffer || db.SuspendReason == ag.SuspendedNoCommonLog
+	return db.SuspendReason == ag.SuspendedByPartner ||
+		db.SuspendReason == ag.SuspendedLogsDiffer ||
+		db.SuspendReason == ag.SuspendedNoCommonLog
 }
 
 // reasonHidden: a restart has replaced the reason of this suspended copy, which may have been a FORCE.
@@ -105,13 +110,18 @@ func (v *view) forcedTerm() bool { return v.auth.Noted() && v.auth.Notes.Term.Fo
 
 // hasLost: the history tells of a FORCE onto another replica.
 func (v *view) hasLost() bool {
-	return slices.ContainsFunc(v.in.Memory.History, func(h ag.RoleChange) bool { return h.Kind == ag.ChangeForced && h.From != h.To })
+	return slices.ContainsFunc(v.in.Memory.History, func(h ag.RoleChange) bool {
+		return h.Kind == ag.ChangeForced && h.From != h.To
+	})
 }
 
 // keepsMore: some replica other than this one is on the list. Then the last primary, whichever it was, is
 // promoted with FORCE, because that suspends all other copies before they follow it (FG 4.9).
 func (v *view) keepsMore(but string) bool {
-	return v.auth.Notes != nil && len(less(v.auth.Notes.MayHoldMore, but)) > 0 && !v.without("I4") && !v.without("only forced")
+	return v.auth.Notes != nil &&
+		len(less(v.auth.Notes.MayHoldMore, but)) > 0 &&
+		!v.without("I4") &&
+		!v.without("only forced")
 }
 
 // mustForce: this promotion is sent as FORCE.
@@ -137,7 +147,9 @@ func (v *view) statement(op *ag.Operation, next *ag.Authority, to *ag.Replica) a
 // overwrites: if this replica followed the primary now, nothing would suspend its copies first, and
 // their end would be undone. A server without any database, as after a rebuild, has nothing to undo.
 func (v *view) overwrites(r *ag.Replica) bool {
-	empty := reached(r) && len(r.Local.UserDatabases) == 0 && !slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
+	empty := reached(r) &&
+		len(r.Local.UserDatabases) == 0 &&
+		!slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
 	return v.pol.External && v.mayHoldMore(r) && !empty && !v.forcedTerm() && !v.without("only forced")
 }
 
@@ -159,7 +171,8 @@ func (v *view) forces(next *ag.Authority, to *ag.Replica) {
 	last := to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) <= len(v.auth.ByHand)
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
 		_, chosen := v.byHand(r.Name)
-		return r.Name != to.Name && (!last || chosen || v.mayHoldMore(r) || (v.pol.External && contains(v.auth.Stale, r.Name)))
+		return r.Name != to.Name &&
+			(!last || chosen || v.mayHoldMore(r) || (v.pol.External && contains(v.auth.Stale, r.Name)))
 	})
 	next.Notes.Term.Forced = true
 }
@@ -183,7 +196,9 @@ func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 // that anybody misses.
 func (v *view) stillMore(p *ag.Replica) *ag.Notes {
 	n := v.list(v.auth.Epoch, func(r *ag.Replica) bool { return r.Name != p.Name && v.mayHoldMore(r) && !v.follows(r) })
-	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool { return name == p.Name || v.follows(v.snap.Find(name)) })
+	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool {
+		return name == p.Name || v.follows(v.snap.Find(name))
+	})
 	n.Term.Forced = v.forcedTerm()
 	return n
 }
@@ -193,7 +208,11 @@ func (v *view) follows(r *ag.Replica) bool {
 	if r.Mode == ag.ModeSynchronous {
 		return v.caughtUp(r)
 	}
-	if !reached(r) || r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected || len(r.Remote.Databases) == 0 {
+	if !reached(r) ||
+		r.Local.Role != ag.RoleSecondary ||
+		r.Remote == nil ||
+		!r.Remote.Connected ||
+		len(r.Remote.Databases) == 0 {
 		return false
 	}
 	for _, db := range r.Remote.Databases {

@@ -37,7 +37,9 @@ func ruleOperation(v *view, d *draft) bool {
 // mine: this process, or one like it that it succeeds, started the operation. A
 // controller takes over from another controller at once: leader election has replaced it.
 func (v *view) mine(op *ag.Operation) bool {
-	return op.Owner == "" || op.Owner == v.in.Observer || (strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.in.Observer, "controller/"))
+	return op.Owner == "" ||
+		op.Owner == v.in.Observer ||
+		(strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.in.Observer, "controller/"))
 }
 
 // overdue: this process has seen the operation for longer than it was given (R2).
@@ -107,7 +109,8 @@ func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 		result.Message += rest
 	}
 	d.do(ag.Swap{Next: next, Why: why, Change: v.change(op, t.Name, done, v.auth.Epoch), Result: result})
-	d.event(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s", t.Name, op.Kind, v.auth.Epoch, publishedCause(op)+rest)
+	d.event(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
+		t.Name, op.Kind, v.auth.Epoch, publishedCause(op)+rest)
 	d.soon("the labels")
 	return true
 }
@@ -128,9 +131,16 @@ func (v *view) change(op *ag.Operation, primary, result string, epoch int64) *ag
 		to = cmp.Or(op.First, op.Target)
 	}
 	return &ag.RoleChange{
-		Kind: changeKind(op.Kind), From: op.From, To: to, Cause: op.Cause, RequestID: op.RequestID, Epoch: epoch,
-		StartedAt: op.StartedAt, CompletedAt: v.now, Result: result,
-		Timeline: append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: primary + " is PRIMARY"}),
+		Kind:        changeKind(op.Kind),
+		From:        op.From,
+		To:          to,
+		Cause:       op.Cause,
+		RequestID:   op.RequestID,
+		Epoch:       epoch,
+		StartedAt:   op.StartedAt,
+		CompletedAt: v.now,
+		Result:      result,
+		Timeline:    append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: primary + " is PRIMARY"}),
 	}
 }
 
@@ -159,14 +169,27 @@ func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
 	}
-	return &ag.Result{ID: op.RequestID, Kind: requestFailover, Target: op.Target, Result: ResultDone,
-		Message: primary + " is primary", CompletedAt: v.now}
+	return &ag.Result{
+		ID:          op.RequestID,
+		Kind:        requestFailover,
+		Target:      op.Target,
+		Result:      ResultDone,
+		Message:     primary + " is primary",
+		CompletedAt: v.now,
+	}
 }
 
 func (v *view) failedResult(op *ag.Operation, why string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
 	}
-	return &ag.Result{ID: op.RequestID, Kind: requestFailover, Target: cmp.Or(op.First, op.Target), Result: ResultFailed,
-		Reason: ag.ReasonNoSafeCandidate, Message: why, CompletedAt: v.now}
+	return &ag.Result{
+		ID:          op.RequestID,
+		Kind:        requestFailover,
+		Target:      cmp.Or(op.First, op.Target),
+		Result:      ResultFailed,
+		Reason:      ag.ReasonNoSafeCandidate,
+		Message:     why,
+		CompletedAt: v.now,
+	}
 }

@@ -38,13 +38,19 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 		wait  time.Duration
 	}{
 		"cordon": {cause: func(*Input, *ag.Pod) {}, wait: ag.MoveWaitLimit},
-		"fail-back": {cause: func(in *Input, p *ag.Pod) {
-			p.NodeDraining = false
-			in.Policy.Preferred = []string{"mssql-1"}
-			in.Memory.LastRoleChangeAt = time.Time{}
-		}, wait: ag.MoveWaitLimit},
+		"fail-back": {
+			cause: func(in *Input, p *ag.Pod) {
+				p.NodeDraining = false
+				in.Policy.Preferred = []string{"mssql-1"}
+				in.Memory.LastRoleChangeAt = time.Time{}
+			},
+			wait: ag.MoveWaitLimit,
+		},
 		"eviction": {cause: func(_ *Input, p *ag.Pod) { p.Terminating = true }, wait: 0},
-		"request":  {cause: func(in *Input, _ *ag.Pod) { in.Request = &ag.Request{ID: "a", Kind: requestFailover} }, wait: 0},
+		"request": {
+			cause: func(in *Input, _ *ag.Pod) { in.Request = &ag.Request{ID: "a", Kind: requestFailover} },
+			wait:  0,
+		},
 	} {
 		for _, megabytes := range [][2]int64{{20000, 0}, {0, 20000}, {100, 100}} {
 			in := healthy
@@ -52,7 +58,9 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 			in.Snapshot = newView(healthy).snap // a copy
 			tt.cause(&in, &in.Snapshot.Replicas[0].Pod)
 			redoQueue(&in, megabytes[0], 1, 2)
-			in.Snapshot.Replicas[0].Manager.Backlog = &ag.Backlog{Open: &ag.OpenTransactions{LogBytes: megabytes[1] << 20, OldestSeconds: 9000}}
+			in.Snapshot.Replicas[0].Manager.Backlog = &ag.Backlog{
+				Open: &ag.OpenTransactions{LogBytes: megabytes[1] << 20, OldestSeconds: 9000},
+			}
 			if megabytes[0] == 100 {
 				want = 0
 			}

@@ -33,7 +33,11 @@ func rulePending(v *view, d *draft) bool {
 	running := m.LastResult != nil && m.LastResult.ID == q.ID && m.LastResult.Result == ResultRunning
 	w := v.in.Watch.Request
 	if w.ID != q.ID {
-		w = ag.RequestSighting{ID: q.ID, Situation: v.situation(), LossNeeded: v.primary() == nil && v.losslessWinner() == ""}
+		w = ag.RequestSighting{
+			ID:         q.ID,
+			Situation:  v.situation(),
+			LossNeeded: v.primary() == nil && v.losslessWinner() == "",
+		}
 		if begun { // by another process
 			w.LossNeeded = v.wasBlocked()
 		}
@@ -52,7 +56,8 @@ func rulePending(v *view, d *draft) bool {
 			d.dismiss(q, ResultFailed, reason, "the failover was interrupted: "+why)
 		}
 	case q.AllowDataLoss && w.Situation != v.situation():
-		d.dismiss(q, ResultRefused, ag.ReasonStaleView, "the primary or the set of replicas that respond has changed since the loss was accepted. "+lookAgain(v))
+		d.dismiss(q, ResultRefused, ag.ReasonStaleView,
+			"the primary or the set of replicas that respond has changed since the loss was accepted. "+lookAgain(v))
 	case overdue || v.pol.Paused || !v.pol.Initialized:
 		reason, why := v.obstacle()
 		d.dismiss(q, ResultRefused, reason, why)
@@ -87,13 +92,17 @@ func (v *view) obstacle() (reason, why string) {
 		}
 		return ag.ReasonAuthorityLost, why
 	case op != nil:
-		return ag.ReasonOperationInFlight, "a role change to " + cmp.Or(op.Target, "another replica") + " is in progress; send the request again when it has ended"
+		return ag.ReasonOperationInFlight, "a role change to " + cmp.Or(op.Target, "another replica") +
+			" is in progress; send the request again when it has ended"
 	case v.in.FailoverOnly && v.primary() != nil:
-		return ag.ReasonStaleView, "the operator cannot renew its leader Lease, and begins no switchover meanwhile; send the request again when the API server responds in time"
+		return ag.ReasonStaleView,
+			"the operator cannot renew its leader Lease, and begins no switchover meanwhile; " +
+				"send the request again when the API server responds in time"
 	case len(v.strays()) > 0 && len(blocks) > 0:
 		return blocks[0].Reason, strings.TrimPrefix(blocks[0].Replica+": "+blocks[0].Message, ": ")
 	}
-	return ag.ReasonNoSafeCandidate, "the operator could not carry it out within " + humanize.Duration(requestPatience) + "; its log has the cause"
+	return ag.ReasonNoSafeCandidate, "the operator could not carry it out within " +
+		humanize.Duration(requestPatience) + "; its log has the cause"
 }
 
 // situation is what consent to a loss depends on: the primary, and which replicas respond.
@@ -138,7 +147,9 @@ func (v *view) wasBlocked() bool {
 func (v *view) outdatedConsent(p *ag.Replica) string {
 	m := v.in.Memory
 	if p != nil {
-		if !m.HeadlessSince.IsZero() || (m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageMark) || v.wasBlocked() {
+		if !m.HeadlessSince.IsZero() ||
+			(m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageMark) ||
+			v.wasBlocked() {
 			return "the loss was accepted while no primary responded, and " + p.Name + " is the primary now"
 		}
 		return ""

@@ -39,14 +39,19 @@ func rulePrimary(v *view, d *draft) bool {
 	if !act {
 		return false
 	}
-	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes primary again: that moves nothing.
+	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes
+	// primary again: that moves nothing.
 	again := !v.pol.AutoFailover
-	if !v.pol.External || (again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "")) {
-		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica, "there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s", cause, cmp.Or(v.auth.Holder.Replica, "the last primary"), v.other())
+	if !v.pol.External ||
+		(again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "")) {
+		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica,
+			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
+			cause, cmp.Or(v.auth.Holder.Replica, "the last primary"), v.other())
 		return false
 	}
 	if st == holderSilent && v.auth.NoWriteLease {
-		d.block(ag.ReasonWriteLeaseUnusable, "R9", v.auth.Holder.Replica, "%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
+		d.block(ag.ReasonWriteLeaseUnusable, "R9", v.auth.Holder.Replica,
+			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
 		return true
 	}
 	if left := v.crashLoopDelay(m); left > 0 {
@@ -81,7 +86,10 @@ func (v *view) other() string {
 func (v *view) headless(d *draft) {
 	m := &d.d.Memory
 	op := v.auth.Operation
-	promoted := op != nil && op.Phase == ag.PhasePromoting && len(op.Steps) > 0 && !m.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
+	promoted := op != nil &&
+		op.Phase == ag.PhasePromoting &&
+		len(op.Steps) > 0 &&
+		!m.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
 	if m.HeadlessSince.IsZero() || promoted {
 		m.HeadlessSince = v.now
 	}
@@ -110,8 +118,13 @@ func (v *view) silent(d *draft) (string, bool) {
 	f := m.PrimaryFailure
 	if f != nil && f.Renewals != v.auth.Renewals {
 		// Its manager still renews the Lease: whatever hides it from here is not its death.
-		m.PrimaryFailure = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.auth.Renewals,
-			Evidence: reachText(v.holder()) + ", and its manager renews the Lease"}
+		m.PrimaryFailure = &ag.Failure{
+			Since:        v.now,
+			LastStrikeAt: v.now,
+			Strikes:      1,
+			Renewals:     v.auth.Renewals,
+			Evidence:     reachText(v.holder()) + ", and its manager renews the Lease",
+		}
 		d.find(name, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", reachText(v.holder()))
 		d.wait(strikeRenewals*v.tm.Renew, "the next reading of %s", name)
 		return "", false
@@ -145,7 +158,8 @@ func (v *view) silent(d *draft) (string, bool) {
 		left = max(left, strikeRenewals*v.tm.Renew)
 	}
 	if left > 0 {
-		d.find(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s", reachText(v.holder()), humanize.RFC3339(f.Since))
+		d.find(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
+			reachText(v.holder()), humanize.RFC3339(f.Since))
 		d.wait(left, "%s to be confirmed down", name)
 		if fresh {
 			d.event(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", name, f.Evidence)
@@ -154,14 +168,19 @@ func (v *view) silent(d *draft) (string, bool) {
 	}
 	if by := v.failsafeWitness(); by != "" {
 		if hold := v.pol.FailsafeHold - elapsed(f.Since, v.now); hold > 0 {
-			d.block(ag.ReasonPrimaryCutOff, "", name, "it is cut off from the API server, and %s has just agreed that it keeps writing: failover after %s, or on request", by, humanize.Duration(v.pol.FailsafeHold))
+			d.block(ag.ReasonPrimaryCutOff, "", name,
+				"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
+					"failover after %s, or on request", by, humanize.Duration(v.pol.FailsafeHold))
 			d.wait(hold, "%s to come back", name)
 			return "", false
 		}
 	}
 	mayWrite := v.since(v.watch.Seen) < v.outlived()
-	if left := v.pol.MinBetween - elapsed(m.LastRoleChangeAt, v.now); left > 0 && !m.LastRoleChangeAt.IsZero() && mayWrite {
-		d.find(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago", humanize.Duration(v.pol.MinBetween))
+	if left := v.pol.MinBetween - elapsed(m.LastRoleChangeAt, v.now); left > 0 &&
+		!m.LastRoleChangeAt.IsZero() &&
+		mayWrite {
+		d.find(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago",
+			humanize.Duration(v.pol.MinBetween))
 		d.wait(left, "minTimeBetweenFailovers")
 		return "", false
 	}
@@ -181,7 +200,8 @@ func (v *view) cutOffButWriting(d *draft) {
 	}
 	if by := v.failsafeWitness(); by != "" {
 		d.block(ag.ReasonPrimaryCutOff, "", v.auth.Holder.Replica,
-			"its manager is cut off from the API server; it keeps writing because %s and others agree, and stops when it cannot ask them", by)
+			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
+				"and stops when it cannot ask them", by)
 	}
 }
 
@@ -250,7 +270,9 @@ func stuckDatabase(p *ag.Replica) string {
 	rest := *p
 	rest.Local.Databases = slices.DeleteFunc(slices.Clone(p.Local.Databases), func(d ag.Database) bool {
 		return d.State == ag.DatabaseRecoveryPending &&
-			slices.ContainsFunc(p.Manager.Backlog.Work, func(w ag.Work) bool { return w.Database == d.Name && w.Advancing })
+			slices.ContainsFunc(p.Manager.Backlog.Work, func(w ag.Work) bool {
+				return w.Database == d.Name && w.Advancing
+			})
 	})
 	return badDatabase(&rest)
 }

@@ -44,7 +44,10 @@ type promise struct {
 func (v *view) promise(to *ag.Replica, fences []fence) promise {
 	old := ""
 	for _, f := range fences {
-		if f.proof != ag.ProofDeath && f.proof != ag.ProofRefused && f.grant.Run.Replica != to.Name && v.wasPrimary(f.grant) {
+		if f.proof != ag.ProofDeath &&
+			f.proof != ag.ProofRefused &&
+			f.grant.Run.Replica != to.Name &&
+			v.wasPrimary(f.grant) {
 			old = cmp.Or(f.grant.Run.Replica, "the old primary")
 		}
 	}

@@ -24,7 +24,9 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	answer := v.answerOf(t)
 	refused := v.refusedPromotion(t)
 	if refused != "" {
-		d.block(ag.ReasonPromotionRefused, "", t.Name, "%s. Remove the cause, and the operator tries again. The server's log has details: %s", refused, v.commands().Logs())
+		d.block(ag.ReasonPromotionRefused, "", t.Name,
+			"%s. Remove the cause, and the operator tries again. The server's log has details: %s",
+			refused, v.commands().Logs())
 	}
 	switch {
 	case answer != nil && answer.Msg == ag.MsgNotSynchronized && notPrimary(t):
@@ -47,7 +49,8 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	case answer != nil && answer.Accepted && v.cameAndWent(t):
 		return v.failAway(d, op, "it was promoted and has gone offline again", ag.ProofNone)
 	case v.failoverPending() || (answer != nil && (answer.Accepted || v.inDoubt(answer))) || t == nil || !notPrimary(t):
-		text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take its configuration" + v.silentOnes()
+		text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take " +
+			"its configuration" + v.silentOnes()
 		if v.inPhase() < promotionPatience {
 			d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s", text)
 		} else {
@@ -59,15 +62,16 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	return v.promoteAgain(d, op, t)
 }
 
-// refusedPromotion is the error with which the target has refused FAILOVER in this epoch, or nothing. Msg 41142 has rules of
-// its own, and the other exceptions say that an earlier FAILOVER works.
+// refusedPromotion is the error with which the target has refused FAILOVER in this epoch, or nothing. Msg 41142 has
+// rules of its own, and the other exceptions say that an earlier FAILOVER works.
 func (v *view) refusedPromotion(t *ag.Replica) string {
 	a := v.answerOf(t)
 	if a == nil || a.Kind != ag.ErrMsg || !notPrimary(t) || v.failoverPending() ||
 		a.Msg == ag.MsgNotSynchronized || a.Msg == ag.MsgFailoverPending || a.Msg == ag.MsgAlreadyPrimary {
 		return ""
 	}
-	why := fmt.Sprintf("SQL Server refuses the promotion (Msg %d): %s", a.Msg, strings.TrimRight(humanize.Shorten(a.Message, 300), "."))
+	why := fmt.Sprintf("SQL Server refuses the promotion (Msg %d): %s",
+		a.Msg, strings.TrimRight(humanize.Shorten(a.Message, 300), "."))
 	if !online(t) {
 		why = notOnlineText(t) + ", and " + why
 	}
@@ -77,8 +81,15 @@ func (v *view) refusedPromotion(t *ag.Replica) string {
 // worthRepeating: no other replica can be elected, and the cause of the last failure may have gone since. Its election
 // still holds, unless a person has promoted another replica.
 func (v *view) worthRepeating(t *ag.Replica, a *ag.Promotion) bool {
-	return a != nil && !a.Accepted && elapsed(a.At, v.now) >= promotionPatience && notPrimary(t) && !v.failoverPending() &&
-		certainlyRun(t, v.auth.Holder) && t.Local.Sequence == v.recordedSequence(t.Name) && len(v.auth.ByHand) == 0 && !v.overtaken(t.Local.Sequence)
+	return a != nil &&
+		!a.Accepted &&
+		elapsed(a.At, v.now) >= promotionPatience &&
+		notPrimary(t) &&
+		!v.failoverPending() &&
+		certainlyRun(t, v.auth.Holder) &&
+		t.Local.Sequence == v.recordedSequence(t.Name) &&
+		len(v.auth.ByHand) == 0 &&
+		!v.overtaken(t.Local.Sequence)
 }
 
 // cameAndWent: the promotion has raised the target's number (FG 5.1), and no failover is pending there. It was
@@ -141,7 +152,8 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	if v.refusedPromotion(t) != "" {
 		what = fmt.Sprintf("%s refused the promotion (Msg %d); trying again", t.Name, v.answerOf(t).Msg)
 	}
-	if n := len(op.Steps) - 1; n > 0 && op.Steps[n].What == what { // a repetition is no progress, and gets no further line
+	// a repetition is no progress, and gets no further line
+	if n := len(op.Steps) - 1; n > 0 && op.Steps[n].What == what {
 		next.Operation.Steps = next.Operation.Steps[:n]
 	}
 	next.Operation = v.step(next.Operation, ag.PhasePromoting, "%s", what)
@@ -250,7 +262,11 @@ func (v *view) withoutTarget() *view {
 }
 
 func (v *view) electAfter(op *ag.Operation) ballot {
-	return v.elect(question{planned: op.RequestID != "", avoid: v.auth.Holder.Replica, again: v.onlyAgain(op) && !v.movedMeanwhile(op)})
+	return v.elect(question{
+		planned: op.RequestID != "",
+		avoid:   v.auth.Holder.Replica,
+		again:   v.onlyAgain(op) && !v.movedMeanwhile(op),
+	})
 }
 
 // after is a view with another record, for an election under it.

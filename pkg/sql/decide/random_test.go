@@ -24,9 +24,12 @@ func topologies() []topology {
 		{name: "three synchronous", make: func() *world { return newWorld(3) }},
 		{name: "three synchronous, promotion without majority", make: func() *world { return newWorld(3, alone) }},
 		{name: "two synchronous, k=1", make: func() *world { return newWorld(2) }},
-		{name: "two synchronous, a change judged by the old value, too", make: func() *world {
-			return newWorld(2, func(w *world) { w.oldQuorum = true })
-		}},
+		{
+			name: "two synchronous, a change judged by the old value, too",
+			make: func() *world {
+				return newWorld(2, func(w *world) { w.oldQuorum = true })
+			},
+		},
 		{name: "two synchronous, k=0", make: func() *world { return newWorld(2, k(0)) }},
 		{name: "two synchronous and a witness", make: func() *world { return newWorld(2, withWitness, k(0)) }},
 		{name: "five synchronous", make: func() *world { return newWorld(5) }},

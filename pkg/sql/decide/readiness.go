@@ -94,7 +94,8 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 		x = refuse("R12", "%s", cmp.Or(wins(b.winner), b.why))
 	}
 	if x.none() && p != nil && v.auth.NoWriteLease {
-		x = refuse("R9", "the group has no working write lease: only proof of the primary's end would let it be promoted")
+		x = refuse("R9",
+			"the group has no working write lease: only proof of the primary's end would let it be promoted")
 	}
 	if x.none() && !(v.pol.External && v.pol.AutoFailover) {
 		x = refuse("", "%s", advice.AutomaticFailoverOff)
@@ -105,8 +106,8 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	return out
 }
 
-// NoLongerReady lists the replicas that the decision found ready, and that the primary does not show as synchronized in a
-// snapshot that is newer than the decision. A primary that does not respond says nothing against them.
+// NoLongerReady lists the replicas that the decision found ready, and that the primary does not show as synchronized in
+// a snapshot that is newer than the decision. A primary that does not respond says nothing against them.
 func (p Pass) NoLongerReady() []ag.Readiness {
 	primary := p.Snapshot.Find(p.Holder())
 	if primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
@@ -135,7 +136,8 @@ func (v *view) noQuorumWithout(b ballot) string {
 	if w == nil && v.auth.Rule.K == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}
-	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available", len(b.answers), b.needed)
+	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
+		len(b.answers), b.needed)
 	if w != nil && !wx.none() {
 		why += "; " + w.Name + ": " + wx.why
 	}

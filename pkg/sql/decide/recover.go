@@ -30,7 +30,16 @@ func ruleRecover(v *view, d *draft) bool {
 // toRepair is the group as pkg/sql/repair sees it. No replica is helped before the primary is there
 // for all: it is serving, and no earlier holder is unfenced.
 func (v *view) toRepair(d *draft) repair.Group {
-	g := repair.Group{Now: v.now, Clock: v.in.Clock, Policy: v.pol, Memory: v.in.Memory, Epoch: v.auth.Epoch, Seedings: v.seedings(), Recovering: v.recovering(), Omit: v.in.Omit}
+	g := repair.Group{
+		Now:        v.now,
+		Clock:      v.in.Clock,
+		Policy:     v.pol,
+		Memory:     v.in.Memory,
+		Epoch:      v.auth.Epoch,
+		Seedings:   v.seedings(),
+		Recovering: v.recovering(),
+		Omit:       v.in.Omit,
+	}
 	if v.auth.Operation == nil {
 		g.Primary = v.primary()
 	}
@@ -46,7 +55,8 @@ func (v *view) toRepair(d *draft) repair.Group {
 			r.MayHoldMore, r.Overwritten = v.mayHoldMore(whole), v.overwrites(whole)
 			r.Needed, r.Rival = v.needed(whole, g.Primary), v.rival(whole, g.Primary)
 			if r.Needed == "" && !online(g.Primary) {
-				r.Needed = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(g.Primary)
+				r.Needed = "it keeps its copies until all databases of the primary are ONLINE: " +
+					notOnlineText(g.Primary)
 			}
 			r.Needed = cmp.Or(r.Needed, v.in.Memory.Certificates.Unfit(whole))
 		}

@@ -20,10 +20,22 @@ func TestAPromotionOntoItselfBeginsNoLadderAnew(t *testing.T) {
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
-		in.Memory.History = []ag.RoleChange{{Kind: ag.ChangePlanned, From: from, To: "mssql-0", Result: ag.ChangeDone, CompletedAt: in.Now}}
+		in.Memory.History = []ag.RoleChange{{
+			Kind:        ag.ChangePlanned,
+			From:        from,
+			To:          "mssql-0",
+			Result:      ag.ChangeDone,
+			CompletedAt: in.Now,
+		}}
 		in.Memory.LastRoleChangeAt = in.Now
-		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Symptom: ag.SymptomNotSynchronizing, Rung: ag.RungReseat, Attempts: 5,
-			Since: in.Now.Add(-2 * time.Minute), LastAttemptAt: in.Now.Add(-time.Second)}}
+		in.Memory.Recoveries = []ag.Recovery{{
+			Replica:       "mssql-1",
+			Symptom:       ag.SymptomNotSynchronizing,
+			Rung:          ag.RungReseat,
+			Attempts:      5,
+			Since:         in.Now.Add(-2 * time.Minute),
+			LastAttemptAt: in.Now.Add(-time.Second),
+		}}
 		if got := Decide(in).Memory.Recoveries[0].Attempts; got != want {
 			t.Errorf("after a change from %s: %d steps are done, want %d", from, got, want)
 		}
@@ -37,13 +49,25 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 		held   bool
 	}{
 		"cut off": {change: func(_, _, _ *ag.Replica) {}, held: true},
-		"reached": {change: func(_, p, r *ag.Replica) {
-			r.Manager.CutOffFrom = ""
-			p.Local.CommitPendingFor = time.Second
-		}, held: false},
-		"cut off from another":      {change: func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name }, held: false},
-		"the servers are connected": {change: func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} }, held: false},
-		"the old one is no primary": {change: func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} }, held: false},
+		"reached": {
+			change: func(_, p, r *ag.Replica) {
+				r.Manager.CutOffFrom = ""
+				p.Local.CommitPendingFor = time.Second
+			},
+			held: false,
+		},
+		"cut off from another": {
+			change: func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name },
+			held:   false,
+		},
+		"the servers are connected": {
+			change: func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} },
+			held:   false,
+		},
+		"the old one is no primary": {
+			change: func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} },
+			held:   false,
+		},
 	} {
 		w := newWorld(3, func(w *world) { w.promoteAlone = true })
 		w.runQuietly(5 * time.Second)
@@ -72,7 +96,12 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 		in := settledInput(t)
 		r := &in.Snapshot.Replicas[1]
 		in.Authority.Notes = &ag.Notes{MayHoldMore: []string{r.Name}, Term: ag.Term{Epoch: in.Authority.Epoch}}
-		in.Memory.Recoveries = []ag.Recovery{{Replica: r.Name, Symptom: ag.SymptomResolving, Rung: ag.RungBlocked, Since: in.Now.Add(-2 * time.Minute)}}
+		in.Memory.Recoveries = []ag.Recovery{{
+			Replica: r.Name,
+			Symptom: ag.SymptomResolving,
+			Rung:    ag.RungBlocked,
+			Since:   in.Now.Add(-2 * time.Minute),
+		}}
 		r.Local.Role = ag.RoleResolving
 		r.Remote.Connected = false
 		if rebuilt {
@@ -80,7 +109,9 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 			r.Local.UserDatabases = nil
 		}
 		d := Decide(in)
-		if told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool { return a.String() == "re-seat mssql-1" }); told != rebuilt {
+		if told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool {
+			return a.String() == "re-seat mssql-1"
+		}); told != rebuilt {
 			t.Errorf("rebuilt %t:\n%s", rebuilt, Explain(d))
 		}
 	}

@@ -70,11 +70,16 @@ func comesBack(w *world) {
 func removals() map[string]removal {
 	return map[string]removal{
 		"R9, the full wait, with the promises of R11 off": {
-			off: []string{"R11"}, rule: "R9", want: "I1",
-			make: func() *world { return newWorld(3, alone) }, play: beside,
+			off:  []string{"R11"},
+			rule: "R9",
+			want: "I1",
+			make: func() *world { return newWorld(3, alone) },
+			play: beside,
 		},
 		"R9, the longest timing that a manager has said, with the promises of R11 off": {
-			off: []string{"R11"}, rule: "R9 timing", want: "I1",
+			off:  []string{"R11"},
+			rule: "R9 timing",
+			want: "I1",
 			make: func() *world { return newWorld(3, alone) },
 			play: func(w *world) {
 				w.find("mssql-0").mgr.Timing.L = time.Minute // it started when the numbers were others
@@ -83,15 +88,23 @@ func removals() map[string]removal {
 			},
 		},
 		"R11, the promise, with the wait of R9 off": {
-			off: []string{"R9"}, rule: "R11", want: "I1",
-			make: func() *world { return newWorld(3, alone) }, play: beside,
+			off:  []string{"R9"},
+			rule: "R11",
+			want: "I1",
+			make: func() *world { return newWorld(3, alone) },
+			play: beside,
 		},
 		"R11, a promise is an answer, with the wait of R9 off": {
-			off: []string{"R9"}, rule: "R11 answer", want: "I2",
-			make: func() *world { return newWorld(4, resolvesAlone) }, play: comesBack,
+			off:  []string{"R9"},
+			rule: "R11 answer",
+			want: "I2",
+			make: func() *world { return newWorld(4, resolvesAlone) },
+			play: comesBack,
 		},
 		"R10, the second reading, with the promises of R11 off": {
-			off: []string{"R11"}, rule: "R10", want: "I2",
+			off:  []string{"R11"},
+			rule: "R10",
+			want: "I2",
 			make: func() *world { return newWorld(3) },
 			play: func(w *world) {
 				w.runQuietly(10 * time.Second)
@@ -102,7 +115,8 @@ func removals() map[string]removal {
 			},
 		},
 		"R12, the highest number, seen at the witness": {
-			rule: "max", want: "I2",
+			rule: "max",
+			want: "I2",
 			make: func() *world { return newWorld(2, withWitness, explicit(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
@@ -113,7 +127,8 @@ func removals() map[string]removal {
 			},
 		},
 		"R13, the answers, with two replicas and k = 0": {
-			rule: "R13", want: "I2",
+			rule: "R13",
+			want: "I2",
 			make: func() *world { return newWorld(2, explicit(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
@@ -124,7 +139,8 @@ func removals() map[string]removal {
 			},
 		},
 		"R20, the comparison after OFFLINE": {
-			rule: "R20", want: "I2",
+			rule: "R20",
+			want: "I2",
 			make: func() *world { return newWorld(3) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
@@ -143,7 +159,8 @@ func removals() map[string]removal {
 			},
 		},
 		"R21, giving up a target is a failover away from it": {
-			rule: "R21", want: "I2",
+			rule: "R21",
+			want: "I2",
 			make: func() *world { return newWorld(2, explicit(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
@@ -156,7 +173,8 @@ func removals() map[string]removal {
 			},
 		},
 		"R12, stale: an orphaned promotion has the highest number": {
-			rule: "stale", want: "I2",
+			rule: "stale",
+			want: "I2",
 			make: func() *world { return newWorld(5, alone) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)

@@ -42,7 +42,8 @@ func ruleRenew(v *view, d *draft) bool {
 		return false
 	}
 	hope := v.unfollowed(p)
-	cause := fmt.Sprintf("a configuration change has waited for quorum for more than %s", humanize.Duration(commitPatience))
+	cause := fmt.Sprintf("a configuration change has waited for quorum for more than %s",
+		humanize.Duration(commitPatience))
 	switch {
 	case v.commitStuck(p):
 		hope = cmp.Or(v.twoAlone(), hope)
@@ -50,9 +51,13 @@ func ruleRenew(v *view, d *draft) bool {
 		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", p.Local.RequiredToCommit)
 	case v.spurned(p) && cmp.Or(hope, v.renewable(p)) != "":
 		hope = cmp.Or(hope, v.renewable(p))
-		cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, and may have told it of later configuration changes"
+		cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
+			"and may have told it of later configuration changes"
 	case v.waitsAgain(p):
-		v.blockCommits(d, p, fmt.Sprintf("a configuration change is waiting for quorum again, and promoting it %s has not helped", timesMore(v.renewals())))
+		v.blockCommits(d, p, fmt.Sprintf(
+			"a configuration change is waiting for quorum again, and promoting it %s has not helped",
+			timesMore(v.renewals()),
+		))
 		return false
 	default:
 		return false
@@ -85,9 +90,12 @@ func ruleRenew(v *view, d *draft) bool {
 
 // blockCommits says for what the primary waits, and which command ends it.
 func (v *view) blockCommits(d *draft, p *ag.Replica, cause string) {
-	d.block(ag.ReasonCommitPending, "", p.Name, "%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, which loses no data "+
-		"although it needs the flag: %s",
-		cause, cmp.Or(v.quorumMissing(p), "its secondaries follow it again"), disconnected(v.pol, v.snap, p), v.commands().ForceFailover(p.Name))
+	d.block(ag.ReasonCommitPending, "", p.Name,
+		"%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, "+
+			"which loses no data "+
+			"although it needs the flag: %s",
+		cause, cmp.Or(v.quorumMissing(p), "its secondaries follow it again"), disconnected(v.pol, v.snap, p),
+		v.commands().ForceFailover(p.Name))
 }
 
 func timesMore(n int) string {
@@ -102,7 +110,9 @@ func (v *view) commitStuck(p *ag.Replica) bool { return p.Local.CommitPendingFor
 
 // waitsAgain: the primary has just been promoted onto itself, and waits as before.
 func (v *view) waitsAgain(p *ag.Replica) bool {
-	return p.Local.CommitPendingFor >= renewPatience && v.renewals() > 0 && elapsed(v.in.Memory.LastRoleChangeAt, v.now) < 2*commitPatience
+	return p.Local.CommitPendingFor >= renewPatience &&
+		v.renewals() > 0 &&
+		elapsed(v.in.Memory.LastRoleChangeAt, v.now) < 2*commitPatience
 }
 
 // acknowledgesNothing is when [view.blockCommits] may name the command that promotes the primary onto itself.
@@ -114,7 +124,8 @@ func (v *view) acknowledgesNothing(p *ag.Replica) bool {
 // a replica of a later promotion may have told the primary of it, also one that has joined again since.
 func (v *view) deserted(p *ag.Replica) bool {
 	if p.Local.RequiredToCommit < 1 && !slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
-		return reached(&r) && (repair.Ahead(&r, p) || v.recordedSequence(r.Name) > p.Local.Sequence || v.turnedAway(&r, p))
+		return reached(&r) &&
+			(repair.Ahead(&r, p) || v.recordedSequence(r.Name) > p.Local.Sequence || v.turnedAway(&r, p))
 	}) {
 		return false
 	}
@@ -148,7 +159,8 @@ func (v *view) unfollowed(p *ag.Replica) string {
 	return v.majority(p, "%d of %d replicas answer and do not follow it", func(r *ag.Replica) bool {
 		rec := v.in.Memory.Recovery(r.Name)
 		tried := rec != nil && rec.Attempts >= renewAfterSteps
-		return tried || v.recordedSequence(r.Name) > p.Local.Sequence // joined again since, with the primary's own number
+		// joined again since, with the primary's own number
+		return tried || v.recordedSequence(r.Name) > p.Local.Sequence
 	})
 }
 
@@ -168,7 +180,9 @@ func (v *view) majority(p *ag.Replica, text string, counts func(*ag.Replica) boo
 			continue
 		}
 		voters++
-		if notPrimary(r) && r.Local.Role != ag.RoleNone && ((r.Local.Sequence <= p.Local.Sequence && counts(r)) || v.passedOver(r, p)) {
+		if notPrimary(r) &&
+			r.Local.Role != ag.RoleNone &&
+			((r.Local.Sequence <= p.Local.Sequence && counts(r)) || v.passedOver(r, p)) {
 			here++
 		}
 	}
@@ -183,7 +197,9 @@ func (v *view) majority(p *ag.Replica, text string, counts func(*ag.Replica) boo
 // of the two, so that it never follows, until the primary's number is a later one. Asynchronous replicas and
 // witnesses are never called stale.
 func (v *view) passedOver(r, p *ag.Replica) bool {
-	return (slices.Contains(v.auth.Stale, r.Name) || r.Mode != ag.ModeSynchronous) && r.Local.Sequence > p.Local.Sequence && r.Local.Sequence>>32 == p.Local.Sequence>>32
+	return (slices.Contains(v.auth.Stale, r.Name) || r.Mode != ag.ModeSynchronous) &&
+		r.Local.Sequence > p.Local.Sequence &&
+		r.Local.Sequence>>32 == p.Local.Sequence>>32
 }
 
 // outnumbered: some replica was passed over, which another promotion of the primary ends for sure.
@@ -201,7 +217,8 @@ func (v *view) spurned(p *ag.Replica) bool {
 			return false
 		}
 		_, promoted := v.byHand(r.Name)
-		return (v.passedOver(&r, p) && rec.Attempts > 0) || (promoted && notPrimary(&r) && rec.Attempts >= renewAfterSteps)
+		return (v.passedOver(&r, p) && rec.Attempts > 0) ||
+			(promoted && notPrimary(&r) && rec.Attempts >= renewAfterSteps)
 	})
 }
 
@@ -224,7 +241,10 @@ func (v *view) quorumMissing(p *ag.Replica) string {
 func (v *view) renewals() int {
 	n := 0
 	for _, h := range v.in.Memory.History {
-		if h.From != h.To || h.To != v.auth.LastPrimary || h.Kind == ag.ChangeAutomatic || elapsed(h.CompletedAt, v.now) > renewalsCount {
+		if h.From != h.To ||
+			h.To != v.auth.LastPrimary ||
+			h.Kind == ag.ChangeAutomatic ||
+			elapsed(h.CompletedAt, v.now) > renewalsCount {
 			break
 		}
 		n++
@@ -236,7 +256,11 @@ func (v *view) renewals() int {
 func (v *view) startRenewal(d *draft, p *ag.Replica, kind ag.OperationKind, cause string, req *ag.Request) bool {
 	next := v.auth.Clone()
 	next.Operation = v.newOperation(kind, ag.PhaseDemoting, p.Name, p.Name, cause, v.pol.SwitchoverMax, req)
-	d.do(ag.Swap{Next: next, Why: fmt.Sprintf("%s is promoted again: %s", p.Name, cause), Result: v.running(next.Operation)})
+	d.do(ag.Swap{
+		Next:   next,
+		Why:    fmt.Sprintf("%s is promoted again: %s", p.Name, cause),
+		Result: v.running(next.Operation),
+	})
 	d.event(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", p.Name, cause)
 	v.demote(d, p, "to be promoted again")
 	return true

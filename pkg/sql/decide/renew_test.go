@@ -20,12 +20,42 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 		pending time.Duration
 		want    bool
 	}{
-		"it waits again":                           {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 12 * time.Second, want: true},
-		"it has only just begun to":                {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 5 * time.Second, want: false},
-		"it has worked for a while since":          {history: []ag.RoleChange{onto}, ago: 10 * time.Minute, pending: 12 * time.Second, want: false},
-		"it came back by an ordinary failover":     {history: []ag.RoleChange{automatic}, ago: 15 * time.Second, pending: 12 * time.Second, want: false},
-		"it waits for the first time":              {history: nil, ago: 15 * time.Second, pending: 12 * time.Second, want: false},
-		"nothing waits after it was promoted anew": {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 0, want: false},
+		"it waits again": {
+			history: []ag.RoleChange{onto},
+			ago:     15 * time.Second,
+			pending: 12 * time.Second,
+			want:    true,
+		},
+		"it has only just begun to": {
+			history: []ag.RoleChange{onto},
+			ago:     15 * time.Second,
+			pending: 5 * time.Second,
+			want:    false,
+		},
+		"it has worked for a while since": {
+			history: []ag.RoleChange{onto},
+			ago:     10 * time.Minute,
+			pending: 12 * time.Second,
+			want:    false,
+		},
+		"it came back by an ordinary failover": {
+			history: []ag.RoleChange{automatic},
+			ago:     15 * time.Second,
+			pending: 12 * time.Second,
+			want:    false,
+		},
+		"it waits for the first time": {
+			history: nil,
+			ago:     15 * time.Second,
+			pending: 12 * time.Second,
+			want:    false,
+		},
+		"nothing waits after it was promoted anew": {
+			history: []ag.RoleChange{onto},
+			ago:     15 * time.Second,
+			pending: 0,
+			want:    false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -70,7 +100,13 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 			t.Parallel()
 			in := settledInput(t)
 			ago := 15 * time.Second
-			in.Memory.History = []ag.RoleChange{{Kind: "planned", From: "mssql-0", To: "mssql-0", Result: "done", CompletedAt: in.Now.Add(-ago)}}
+			in.Memory.History = []ag.RoleChange{{
+				Kind:        "planned",
+				From:        "mssql-0",
+				To:          "mssql-0",
+				Result:      "done",
+				CompletedAt: in.Now.Add(-ago),
+			}}
 			in.Memory.LastRoleChangeAt = in.Now.Add(-ago)
 			in.Authority.Stale = tt.stale
 			p := in.Snapshot.Find("mssql-0")
@@ -106,7 +142,13 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			done := ag.RoleChange{Kind: "planned", From: "mssql-0", To: "mssql-0", Result: "done", CompletedAt: in.Now.Add(-15 * time.Second)}
+			done := ag.RoleChange{
+				Kind:        "planned",
+				From:        "mssql-0",
+				To:          "mssql-0",
+				Result:      "done",
+				CompletedAt: in.Now.Add(-15 * time.Second),
+			}
 			in.Memory.History = []ag.RoleChange{done, done, done}
 			in.Memory.LastRoleChangeAt = done.CompletedAt
 			p := in.Snapshot.Find("mssql-0")
@@ -154,7 +196,10 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 				r.Local.Sequence = p.Local.Sequence
 				r.Remote = &ag.Remote{}
 				if told {
-					in.Authority.Sequences = append(in.Authority.Sequences, ag.ReplicaSequence{Replica: n, Sequence: p.Local.Sequence + 1<<32})
+					in.Authority.Sequences = append(in.Authority.Sequences, ag.ReplicaSequence{
+						Replica:  n,
+						Sequence: p.Local.Sequence + 1<<32,
+					})
 				}
 			}
 			v := newView(in)
@@ -197,7 +242,13 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 			if tt.byHand {
 				in.Authority.ByHand = []ag.ByHand{{Replica: x.Name, Before: p.Local.Sequence}}
 			}
-			in.Memory.Recoveries = []ag.Recovery{{Replica: x.Name, Symptom: ag.SymptomResolving, Since: in.Now.Add(-time.Minute), Attempts: tt.attempts, LastMsg: 41104}}
+			in.Memory.Recoveries = []ag.Recovery{{
+				Replica:  x.Name,
+				Symptom:  ag.SymptomResolving,
+				Since:    in.Now.Add(-time.Minute),
+				Attempts: tt.attempts,
+				LastMsg:  41104,
+			}}
 			v := newView(in)
 			d := newDraft(v)
 			if got := ruleRenew(v, d); got != tt.want {
@@ -219,7 +270,8 @@ func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing
 	} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
-		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0, ag.RoleResolving, false, false
+		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0,
+			ag.RoleResolving, false, false
 		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
 		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: renewAfterSteps}}
 		change(&in, &r[1])

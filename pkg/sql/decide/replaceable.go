@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Irreplaceable returns why no automatic step may give up the volume of a secondary (I4), or "" if the primary is proven to have
-// everything that the group's databases hold there. It also answers for a replica that does not respond.
+// Irreplaceable returns why no automatic step may give up the volume of a secondary (I4), or "" if the primary is
+// proven to have everything that the group's databases hold there. It also answers for a replica that does not respond.
 func (p Pass) Irreplaceable(replica string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
 	r := v.snap.Find(replica)
@@ -29,9 +29,12 @@ func (p Pass) Irreplaceable(replica string) string {
 	return ""
 }
 
-// suspectDatabase returns the first database that is SUSPECT on the replica, or "". As primary the replica could not open it.
+// suspectDatabase returns the first database that is SUSPECT on the replica, or "". As primary the
+// replica could not open it.
 func suspectDatabase(r *ag.Replica) string {
-	if i := slices.IndexFunc(r.Local.Databases, func(d ag.Database) bool { return d.State == ag.DatabaseSuspect }); i >= 0 {
+	if i := slices.IndexFunc(r.Local.Databases, func(d ag.Database) bool {
+		return d.State == ag.DatabaseSuspect
+	}); i >= 0 {
 		return r.Local.Databases[i].Name
 	}
 	return ""

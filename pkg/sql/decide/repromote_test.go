@@ -38,14 +38,20 @@ func TestWithoutAutomaticFailoverNothingMoves(t *testing.T) {
 	}
 }
 
-// A node is lost right after its replica was promoted. The operation had been extended, and a controller that has just come counts
-// all its time again: the next failover does not wait for that.
+// A node is lost right after its replica was promoted. The operation had been extended, and a controller that has just
+// come counts all its time again: the next failover does not wait for that.
 func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 	t.Parallel()
 	for ago, want := range map[time.Duration]bool{5 * time.Second: false, 2 * time.Minute: true} {
 		in := settledInput(t)
-		op := &ag.Operation{Kind: ag.OperationFailover, From: "mssql-1", Target: "mssql-0", Phase: ag.PhasePublishing,
-			StartedAt: in.Now.Add(-5 * time.Minute), Deadline: in.Now.Add(5 * time.Minute)}
+		op := &ag.Operation{
+			Kind:      ag.OperationFailover,
+			From:      "mssql-1",
+			Target:    "mssql-0",
+			Phase:     ag.PhasePublishing,
+			StartedAt: in.Now.Add(-5 * time.Minute),
+			Deadline:  in.Now.Add(5 * time.Minute),
+		}
 		in.Authority.Operation = op
 		lost := in.Snapshot.Find("mssql-0")
 		lost.Local = ag.Local{Reach: ag.ReachTimeout}

@@ -24,17 +24,27 @@ func ruleRequest(v *view, d *draft) bool {
 		return v.settle(d, q)
 	}
 	p := v.primary()
-	if (p == nil && v.auth.Holder.Replica != "" && q.ExpectedPrimary != "" && q.ExpectedPrimary != v.auth.Holder.Replica) ||
+	if (p == nil &&
+		v.auth.Holder.Replica != "" &&
+		q.ExpectedPrimary != "" &&
+		q.ExpectedPrimary != v.auth.Holder.Replica) ||
 		(p != nil && q.ExpectedPrimary != "" && q.ExpectedPrimary != p.Name) {
-		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s", cmp.Or(v.auth.Holder.Replica, "unknown"), q.ExpectedPrimary)
+		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s",
+			cmp.Or(v.auth.Holder.Replica, "unknown"), q.ExpectedPrimary)
 	}
 	if p != nil && q.ExpectedSequence > 0 && p.Local.Sequence > 0 && q.ExpectedSequence != p.Local.Sequence {
-		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the group's configuration has sequence number %d now, not %d: look again", p.Local.Sequence, q.ExpectedSequence)
+		return d.answer(q, ResultRefused, ag.ReasonStaleView,
+			"the group's configuration has sequence number %d now, not %d: look again",
+			p.Local.Sequence, q.ExpectedSequence)
 	}
 	if q.Target != "" && v.snap.Find(q.Target) == nil {
 		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s", q.Target)
 	}
-	if p != nil && q.Target == p.Name && q.AllowDataLoss && (v.acknowledgesNothing(p) || v.openByHand()) && v.pol.External {
+	if p != nil &&
+		q.Target == p.Name &&
+		q.AllowDataLoss &&
+		(v.acknowledgesNothing(p) || v.openByHand()) &&
+		v.pol.External {
 		return v.startRenewal(d, p, ag.OperationForced, requestCause(q), q)
 	}
 	if p != nil && q.Target == p.Name {
@@ -57,7 +67,11 @@ func ruleRequest(v *view, d *draft) bool {
 func (v *view) orderedForce() *ag.Request {
 	q := v.in.Request
 	m := v.in.Memory
-	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == m.HandledRequest || (m.LastResult != nil && m.LastResult.ID == q.ID) {
+	if q == nil ||
+		q.Kind != requestFailover ||
+		!q.AllowDataLoss ||
+		q.ID == m.HandledRequest ||
+		(m.LastResult != nil && m.LastResult.ID == q.ID) {
 		return nil
 	}
 	return q
@@ -74,7 +88,8 @@ func (v *view) settle(d *draft, q *ag.Request) bool {
 	if p == nil && v.standing() == holderSilent {
 		return false // cannot tell yet
 	}
-	return d.answer(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted", cmp.Or(target, q.Target))
+	return d.answer(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
+		cmp.Or(target, q.Target))
 }
 
 // requestPlanned moves a live primary.
@@ -84,7 +99,8 @@ func (v *view) requestPlanned(d *draft, q *ag.Request, p *ag.Replica) bool {
 		target = v.plannedTarget()
 	}
 	if target == "" {
-		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "no replica can take over without data loss now: %s", v.readinessText(p.Name))
+		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate,
+			"no replica can take over without data loss now: %s", v.readinessText(p.Name))
 	}
 	if x := v.plannedRefusal(v.snap.Find(target)); !x.none() {
 		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", target, x.rule, x.why)
@@ -123,7 +139,9 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 		if r.Name == b.winner && !r.Upgrades(p) {
 			return r.Name
 		}
-		if was := v.snap.Find(best); was == nil || was.Upgrades(r) || ((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
+		if was := v.snap.Find(best); was == nil ||
+			was.Upgrades(r) ||
+			((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
 			best = r.Name
 		}
 	}
@@ -134,7 +152,9 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 // to wait for the suspicion to ripen. All other rules hold.
 func (v *view) requestNow(d *draft, q *ag.Request) bool {
 	if !v.pol.External {
-		return d.answer(q, ResultRefused, ag.ReasonAutomaticFailoverOff, "clusterType NONE moves only a primary that answers; without one only a failover that accepts data loss is possible")
+		return d.answer(q, ResultRefused, ag.ReasonAutomaticFailoverOff,
+			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
+				"loss is possible")
 	}
 	b := v.elect(question{planned: true})
 	if b.winner == "" {
@@ -142,7 +162,9 @@ func (v *view) requestNow(d *draft, q *ag.Request) bool {
 	}
 	if q.Target != "" && q.Target != b.winner {
 		x, _ := b.refusalOf(q.Target)
-		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, colon(x))
+		return d.answer(
+			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, colon(x),
+		)
 	}
 	return v.startFailover(d, b, ag.OperationFailover, requestCause(q), q)
 }
@@ -151,7 +173,8 @@ func (v *view) requestNow(d *draft, q *ag.Request) bool {
 func (v *view) requestForced(d *draft, q *ag.Request, p *ag.Replica) bool {
 	t := v.snap.Find(q.Target)
 	if q.Target == "" {
-		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica, "a failover that accepts data loss must name its target")
+		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica,
+			"a failover that accepts data loss must name its target")
 	}
 	if x := v.forcible(t); !x.none() {
 		if p == nil && v.fullest() == nil {
@@ -166,10 +189,12 @@ func (v *view) requestForced(d *draft, q *ag.Request, p *ag.Replica) bool {
 	if q.MaxLossSeconds > 0 {
 		lag, known := lagOf(t)
 		if !known {
-			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded, "%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
+			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
+				"%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
 		}
 		if lag > int64(q.MaxLossSeconds) {
-			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded, "%s is %ds behind, and at most %ds may be lost", t.Name, lag, q.MaxLossSeconds)
+			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
+				"%s is %ds behind, and at most %ds may be lost", t.Name, lag, q.MaxLossSeconds)
 		}
 	}
 	return v.startForced(d, t, requestCause(q), q)
@@ -209,12 +234,24 @@ func (d *draft) answer(q *ag.Request, result, reason, format string, args ...any
 }
 
 func answer(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
-	m.LastResult = &ag.Result{ID: q.ID, Kind: q.Kind, Target: q.Target, Result: result, Reason: reason, Message: message, CompletedAt: now}
+	m.LastResult = &ag.Result{
+		ID:          q.ID,
+		Kind:        q.Kind,
+		Target:      q.Target,
+		Result:      result,
+		Reason:      reason,
+		Message:     message,
+		CompletedAt: now,
+	}
 	m.HandledRequest = q.ID
 	if result != ResultRefused {
 		return nil
 	}
-	return []ag.Event{{Type: ag.EventWarning, Reason: ag.EventRefused, Message: fmt.Sprintf("Failover request %s was refused: %s", q.ID, message)}}
+	return []ag.Event{{
+		Type:    ag.EventWarning,
+		Reason:  ag.EventRefused,
+		Message: fmt.Sprintf("Failover request %s was refused: %s", q.ID, message),
+	}}
 }
 
 // Refuse answers an order to fail over while the group has not been created: there is nothing to promote,

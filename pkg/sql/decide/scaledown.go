@@ -33,11 +33,12 @@ func ruleScaleDown(v *view, d *draft) bool {
 			return false
 		}
 	}
-	return v.startSwitchover(d, ag.OperationSwitchover, target, p.Name+" is being removed from the group", v.pol.SwitchoverMax, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, p.Name+" is being removed from the group",
+		v.pol.SwitchoverMax, nil)
 }
 
-// noSuccessor says why no replica that stays takes over by itself: the command for one that can on request, or the rule that
-// refuses each.
+// noSuccessor says why no replica that stays takes over by itself: the command for one that can on
+// request, or the rule that refuses each.
 func (v *view) noSuccessor() string {
 	why := "no replica that stays can take over now"
 	for i := range v.snap.Replicas {
@@ -60,8 +61,8 @@ func (v *view) noSuccessor() string {
 	return why
 }
 
-// outOfCommits refuses a replica that is being removed and is no longer synchronous by its own configuration. It stays in
-// the recorded set until R17, but commits do not wait for it.
+// outOfCommits refuses a replica that is being removed and is no longer synchronous by its own configuration. It stays
+// in the recorded set until R17, but commits do not wait for it.
 func (v *view) outOfCommits(r *ag.Replica) refusal {
 	if c := r.Lists(r.Name); v.pol.Leaves(r.Name) && c != nil && c.Mode != ag.ModeSynchronous && !v.returns(r) {
 		return refuse("R12", "it is being removed, and commits no longer wait for it")
@@ -69,8 +70,8 @@ func (v *view) outOfCommits(r *ag.Replica) refusal {
 	return refusal{}
 }
 
-// formerWitness refuses a witness that may have been removed. The others change the configuration without it then, so its
-// sequence number does not show that a secondary has fallen behind.
+// formerWitness refuses a witness that may have been removed. The others change the configuration without it then, so
+// its sequence number does not show that a secondary has fallen behind.
 func (v *view) formerWitness(w *ag.Replica) refusal {
 	omitted := slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
 		return reached(&r) && r.Local.Sequence >= w.Local.Sequence && r.Omits(w.Name)
@@ -88,7 +89,8 @@ func (v *view) outdated(r *ag.Replica) bool {
 	return v.in.Memory.Returning(r.Name) && !v.auth.Rule.Has(r.Name) && (last == 0 || r.Local.Sequence < last)
 }
 
-// removedBefore reports whether the newest configuration, which is the holder's if there is one, does not have this replica.
+// removedBefore reports whether the newest configuration, which is the holder's if there is one, does not
+// have this replica.
 // A recreated record leaves it out: it is new, or its volume is from before its removal.
 func (v *view) removedBefore(r, holder *ag.Replica) bool {
 	if holder == nil {

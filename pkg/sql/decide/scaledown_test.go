@@ -20,8 +20,8 @@ func restingInput(t *testing.T, w *world) Input {
 	return in
 }
 
-// Once the witness is removed, the primary drops its secondary without it. The secondary and the old witness then have the same
-// number, and together look like a majority.
+// Once the witness is removed, the primary drops its secondary without it. The secondary and the old witness then have
+// the same number, and together look like a majority.
 func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(2, withWitness))
@@ -80,7 +80,9 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 		change(&in)
 		v := newView(in)
 		d := newDraft(v)
-		if ruleScaleDown(v, d) || len(d.d.Findings) != 1 || !strings.HasSuffix(d.d.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
+		if ruleScaleDown(v, d) ||
+			len(d.d.Findings) != 1 ||
+			!strings.HasSuffix(d.d.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
 			t.Errorf("%s: %+v", name, d.d)
 		}
 	}

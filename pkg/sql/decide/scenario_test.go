@@ -205,7 +205,14 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		}
 	case "verdict":
 		in, _ := w.input()
-		x := Pass{Now: in.Now, Policy: in.Policy, Snapshot: in.Snapshot, Decision: Decide(in), Authority: in.Authority, Memory: in.Memory}.Writes()
+		x := Pass{
+			Now:       in.Now,
+			Policy:    in.Policy,
+			Snapshot:  in.Snapshot,
+			Decision:  Decide(in),
+			Authority: in.Authority,
+			Memory:    in.Memory,
+		}.Writes()
 		return string(x.State) + ": " + x.Why + "\n"
 	case "writes":
 		w.writes = word(d, 0) == "on"
@@ -539,11 +546,13 @@ func (w *world) line() string {
 func (w *world) table() string {
 	var b strings.Builder
 	for _, s := range w.servers {
-		fmt.Fprintf(&b, "%s %s seq=%d:%d synced=[%s] label=%s\n", s.name, cmp.Or(string(s.role), "-"), s.cfg.seq>>32, s.cfg.seq&0xffffffff,
+		fmt.Fprintf(&b, "%s %s seq=%d:%d synced=[%s] label=%s\n",
+			s.name, cmp.Or(string(s.role), "-"), s.cfg.seq>>32, s.cfg.seq&0xffffffff,
 			strings.Join(s.cfg.synced, " "), cmp.Or(strings.ToLower(string(s.label)), "-"))
 	}
 	a := w.lease
-	fmt.Fprintf(&b, "lease: holder=%s epoch=%d k=%d of [%s]", cmp.Or(a.Holder.Replica, "-"), a.Epoch, a.Rule.K, strings.Join(a.Rule.Names(), " "))
+	fmt.Fprintf(&b, "lease: holder=%s epoch=%d k=%d of [%s]",
+		cmp.Or(a.Holder.Replica, "-"), a.Epoch, a.Rule.K, strings.Join(a.Rule.Names(), " "))
 	if a.LastPrimary != "" {
 		fmt.Fprintf(&b, " last=%s", a.LastPrimary)
 	}
@@ -565,7 +574,8 @@ func (w *world) table() string {
 func (w *world) history() string {
 	var b strings.Builder
 	for _, h := range w.memory.History {
-		fmt.Fprintf(&b, "%s %s -> %s: %s (epoch %d): %s\n", h.Kind, cmp.Or(h.From, "-"), h.To, h.Result, h.Epoch, h.Cause)
+		fmt.Fprintf(&b, "%s %s -> %s: %s (epoch %d): %s\n",
+			h.Kind, cmp.Or(h.From, "-"), h.To, h.Result, h.Epoch, h.Cause)
 	}
 	return b.String()
 }

@@ -7,15 +7,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// publishPatience is how long the ONLINE databases of a new primary wait for its other ones. With the passes that record
-// the phase and end it, they are published within 3 s.
+// publishPatience is how long the ONLINE databases of a new primary wait for its other ones. With the passes that
+// record the phase and end it, they are published within 3 s.
 const publishPatience = 2 * second
 
 // serving tells whether clients and secondaries may be sent to this primary. It is no proof that the primary has every
 // database: whatever discards a copy needs [online].
 func (v *view) serving(p *ag.Replica) bool {
 	op := v.auth.Operation
-	waited := op == nil || (op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil)) // a slow reading was that wait
+	// a slow reading was that wait
+	waited := op == nil || (op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil))
 	return online(p) || (waited && someOnline(p) && len(v.auth.Unfenced) == 0 && v.withoutCopy(p) == "")
 }
 

@@ -19,7 +19,9 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	}
 	w.Unacknowledged = v.unacknowledged(p)
 	// A commit whose client gave up before any pass saw it wait shows only in the log, and in the locks that it keeps.
-	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool { return v.since(u.Since) >= slowCommit })
+	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool {
+		return v.since(u.Since) >= slowCommit
+	})
 	switch {
 	case stalled(p, v.watch.SlowLog):
 		w.SlowCommits, w.SlowLog = 2, logEnds(p)
@@ -41,7 +43,9 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 		}
 		for _, c := range r.Remote.Databases {
 			// A primary may show the least position of its secondaries as its own, so the secondary's counts too.
-			if c.Sync != ag.SyncSynchronized || c.HardenedLSN == "" || (!hardenedBeyond(p, c) && !hardenedBeyond(r, c)) {
+			if c.Sync != ag.SyncSynchronized ||
+				c.HardenedLSN == "" ||
+				(!hardenedBeyond(p, c) && !hardenedBeyond(r, c)) {
 				continue
 			}
 			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.in.Clock.Ended}

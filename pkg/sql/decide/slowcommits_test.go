@@ -17,16 +17,76 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 		apart, lockWait time.Duration
 		want            ag.WriteState
 	}{
-		"the log does not arrive":               {first: stuck, second: stuck, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
-		"the primary goes on writing log":       {first: stuck, second: positions{primary: "30", secondary: "10", acknowledged: "10"}, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
-		"the primary shows the least position":  {first: positions{primary: "10", secondary: "20", acknowledged: "10"}, second: positions{primary: "10", secondary: "20", acknowledged: "10"}, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
-		"a busy secondary is always behind":     {first: stuck, second: positions{primary: "30", secondary: "20", acknowledged: "20"}, apart: 2 * second, lockWait: second, want: ag.WritesOK},
-		"the first commit after an idle time":   {first: positions{primary: "10", secondary: "10", acknowledged: "10"}, second: stuck, apart: time.Minute, lockWait: second, want: ag.WritesOK},
-		"an open transaction blocks others":     {first: positions{primary: "20", secondary: "20", acknowledged: "20"}, second: positions{primary: "20", secondary: "20", acknowledged: "20"}, apart: 2 * second, lockWait: time.Minute, want: ag.WritesOK},
-		"the primary shows no position of them": {first: positions{primary: "20", secondary: "20", acknowledged: ""}, second: positions{primary: "20", secondary: "20", acknowledged: ""}, apart: 2 * second, lockWait: second, want: ag.WritesOK},
-		"two passes in a row":                   {first: stuck, second: stuck, apart: 50 * time.Millisecond, lockWait: second, want: ag.WritesOK},
-		"a short wait for a lock":               {first: stuck, second: stuck, apart: 2 * second, lockWait: 20 * time.Millisecond, want: ag.WritesOK},
-		"no request waits":                      {first: stuck, second: stuck, apart: 2 * second, lockWait: 0, want: ag.WritesOK},
+		"the log does not arrive": {
+			first:    stuck,
+			second:   stuck,
+			apart:    2 * second,
+			lockWait: second,
+			want:     ag.WritesSlow,
+		},
+		"the primary goes on writing log": {
+			first:    stuck,
+			second:   positions{primary: "30", secondary: "10", acknowledged: "10"},
+			apart:    2 * second,
+			lockWait: second,
+			want:     ag.WritesSlow,
+		},
+		"the primary shows the least position": {
+			first:    positions{primary: "10", secondary: "20", acknowledged: "10"},
+			second:   positions{primary: "10", secondary: "20", acknowledged: "10"},
+			apart:    2 * second,
+			lockWait: second,
+			want:     ag.WritesSlow,
+		},
+		"a busy secondary is always behind": {
+			first:    stuck,
+			second:   positions{primary: "30", secondary: "20", acknowledged: "20"},
+			apart:    2 * second,
+			lockWait: second,
+			want:     ag.WritesOK,
+		},
+		"the first commit after an idle time": {
+			first:    positions{primary: "10", secondary: "10", acknowledged: "10"},
+			second:   stuck,
+			apart:    time.Minute,
+			lockWait: second,
+			want:     ag.WritesOK,
+		},
+		"an open transaction blocks others": {
+			first:    positions{primary: "20", secondary: "20", acknowledged: "20"},
+			second:   positions{primary: "20", secondary: "20", acknowledged: "20"},
+			apart:    2 * second,
+			lockWait: time.Minute,
+			want:     ag.WritesOK,
+		},
+		"the primary shows no position of them": {
+			first:    positions{primary: "20", secondary: "20", acknowledged: ""},
+			second:   positions{primary: "20", secondary: "20", acknowledged: ""},
+			apart:    2 * second,
+			lockWait: second,
+			want:     ag.WritesOK,
+		},
+		"two passes in a row": {
+			first:    stuck,
+			second:   stuck,
+			apart:    50 * time.Millisecond,
+			lockWait: second,
+			want:     ag.WritesOK,
+		},
+		"a short wait for a lock": {
+			first:    stuck,
+			second:   stuck,
+			apart:    2 * second,
+			lockWait: 20 * time.Millisecond,
+			want:     ag.WritesOK,
+		},
+		"no request waits": {
+			first:    stuck,
+			second:   stuck,
+			apart:    2 * second,
+			lockWait: 0,
+			want:     ag.WritesOK,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -38,7 +98,8 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 						r.Local.Databases[0].HardenedLSN = at.primary
 						r.Local.LockWait = tt.lockWait
 					} else {
-						r.Local.Databases[0].HardenedLSN, r.Remote.Databases[0].HardenedLSN = at.secondary, at.acknowledged
+						r.Local.Databases[0].HardenedLSN, r.Remote.Databases[0].HardenedLSN = at.secondary,
+							at.acknowledged
 					}
 				}
 				d := Decide(in)
@@ -63,7 +124,12 @@ func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 		primary.Local.LockWait = wait
 		in.Snapshot.Find("mssql-2").Remote.Databases[0].HardenedLSN = "1"
 		d := Decide(in)
-		if got := (Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: d}).Writes(); i > 0 && got.State != ag.WritesSlow {
+		if got := (Pass{
+			Policy:    in.Policy,
+			Snapshot:  in.Snapshot,
+			Authority: in.Authority,
+			Decision:  d,
+		}).Writes(); i > 0 && got.State != ag.WritesSlow {
 			t.Errorf("pass %d: %s", i, got.State)
 		}
 		in.Watch = d.Watch
@@ -79,7 +145,11 @@ func TestALockWaitOnASupersededPrimaryEndsWritesOK(t *testing.T) {
 	in.Snapshot.Find(in.Authority.Holder.Replica).Local.LockWait = 2 * second
 	in.Snapshot.Find("mssql-2").Local.Sequence += 1 << 32
 
-	if got := (Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority}).Writes(); got.State != ag.WritesSlow {
+	if got := (Pass{
+		Policy:    in.Policy,
+		Snapshot:  in.Snapshot,
+		Authority: in.Authority,
+	}).Writes(); got.State != ag.WritesSlow {
 		t.Errorf("got %s (%s), want %s", got.State, got.Why, ag.WritesSlow)
 	}
 }

@@ -23,11 +23,13 @@ func (v *view) failoverPending() bool {
 		return false
 	}
 	l := t.Local
-	return l.FailoverWaits || l.OperationalState == ag.OperationalPendingFailover || l.OperationalState == ag.OperationalPending
+	return l.FailoverWaits ||
+		l.OperationalState == ag.OperationalPendingFailover ||
+		l.OperationalState == ag.OperationalPending
 }
 
-// lookAtPromotion carries forward how far the target is. Only a new best value is progress, so that values which go up and
-// down cannot keep a promotion alive.
+// lookAtPromotion carries forward how far the target is. Only a new best value is progress, so that values which go up
+// and down cannot keep a promotion alive.
 func (v *view) lookAtPromotion() {
 	op, t, w := v.auth.Operation, v.holder(), &v.watch.Promotion
 	if op == nil && v.primary() != nil {
@@ -77,11 +79,12 @@ func (v *view) countTimeout(d *draft) {
 // mayBeWorking: the target responds, and nothing shows that its FAILOVER has ended.
 func (v *view) mayBeWorking() bool {
 	t := v.holder()
-	return v.failoverPending() || (notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == "")
+	return v.failoverPending() ||
+		(notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == "")
 }
 
-// outOfTime tells whether the promotion is to be given up. One that is pending, or was so a moment ago, outlasts the deadline
-// of its operation, unless that is maxSwitchoverDelay.
+// outOfTime tells whether the promotion is to be given up. One that is pending, or was so a moment ago, outlasts the
+// deadline of its operation, unless that is maxSwitchoverDelay.
 func (v *view) outOfTime(op *ag.Operation) bool {
 	w := v.watch.Promotion
 	switch {

@@ -4,8 +4,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// AwaitsSlowViews tells whether a pass is to wait for the replicas that have said their role, but not yet the state of their
-// databases. Without the wait they count as silent, so a failover that does not need them is not delayed.
+// AwaitsSlowViews tells whether a pass is to wait for the replicas that have said their role, but not yet the state of
+// their databases. Without the wait they count as silent, so a failover that does not need them is not delayed.
 func AwaitsSlowViews(in Input) bool {
 	if !in.Snapshot.Partial() {
 		return false

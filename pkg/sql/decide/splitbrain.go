@@ -28,7 +28,9 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 	}
 	x := v.loser(strays)
 	if x == nil {
-		d.block(ag.ReasonTwoPrimaries, "", "", "%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: take the wrong one offline manually", len(strays))
+		d.block(ag.ReasonTwoPrimaries, "", "",
+			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
+				"take the wrong one offline manually", len(strays))
 		return true
 	}
 	if !contains(v.auth.Stale, x.Name) && v.auth.Exists {
@@ -42,9 +44,11 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 
 func (v *view) demoteStray(d *draft, x *ag.Replica) {
 	d.label(x.Name, ag.RoleUnknown)
-	d.find(x.Name, ag.SymptomStalePrimary, "it reports PRIMARY but does not hold the Lease (holder: %s)", cmp.Or(v.auth.Holder.Replica, "none"))
+	d.find(x.Name, ag.SymptomStalePrimary, "it reports PRIMARY but does not hold the Lease (holder: %s)",
+		cmp.Or(v.auth.Holder.Replica, "none"))
 	d.do(ag.TakeOffline{Replica: x.Name, Why: "it is PRIMARY without the Lease", Guard: ag.Guard{Role: ag.RolePrimary}})
-	d.event(ag.EventWarning, ag.EventDemoted, "%s reports PRIMARY but does not hold the Lease: it is taken offline, no data is discarded", x.Name)
+	d.event(ag.EventWarning, ag.EventDemoted,
+		"%s reports PRIMARY but does not hold the Lease: it is taken offline, no data is discarded", x.Name)
 	d.soon("%s to be offline", x.Name)
 }
 
@@ -122,18 +126,21 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 		v.after(func(a *ag.Authority) { a.Stale = with(a.Stale, x.Name) }).requestForced(d, q, nil)
 		return true
 	case runOf(x).Zero():
-		d.block(ag.ReasonPrimaryNotFollowed, "R12", x.Name, "it was promoted manually, and its instance manager does not answer")
+		d.block(ag.ReasonPrimaryNotFollowed, "R12", x.Name,
+			"it was promoted manually, and its instance manager does not answer")
 		return true
 	case confirmed:
 	case forced != "":
-		d.block(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s); to confirm it%s", forced, v.force(x.Name))
+		d.block(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s); to confirm it%s",
+			forced, v.force(x.Name))
 		return v.staleOthers(d, x)
 	case !r.none():
 		way := ""
 		if !x.Fenced && !contains(r.offers, x.Name) {
 			way = "; to follow it all the same" + v.force(x.Name)
 		}
-		d.block(ag.ReasonPrimaryNotFollowed, r.rule, x.Name, "it was promoted manually and is not followed: %s%s", r.why, way)
+		d.block(ag.ReasonPrimaryNotFollowed, r.rule, x.Name, "it was promoted manually and is not followed: %s%s",
+			r.why, way)
 		return true
 	}
 	g := grant{to: x, previous: ag.ProofDemoted}
@@ -149,7 +156,13 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	if x.Name == v.auth.LastPrimary {
 		cause = "it restarted and came back PRIMARY" // CLUSTER_TYPE = NONE (FG 4.1)
 	}
-	op := &ag.Operation{Kind: ag.OperationFailover, From: v.auth.LastPrimary, Target: x.Name, Cause: cause, StartedAt: v.now}
+	op := &ag.Operation{
+		Kind:      ag.OperationFailover,
+		From:      v.auth.LastPrimary,
+		Target:    x.Name,
+		Cause:     cause,
+		StartedAt: v.now,
+	}
 	c := v.change(op, x.Name, ag.ChangeDone, next.Epoch)
 	c.Kind = ag.ChangeManual
 	var res *ag.Result
@@ -158,13 +171,21 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 		c.RequestID = v.in.Request.ID
 		v.staleButFor(&next, x)
 		v.forces(&next, x)
-		res = &ag.Result{ID: v.in.Request.ID, Kind: requestFailover, Target: x.Name, Result: ResultDone, Message: x.Name + " is primary", CompletedAt: v.now}
+		res = &ag.Result{
+			ID:          v.in.Request.ID,
+			Kind:        requestFailover,
+			Target:      x.Name,
+			Result:      ResultDone,
+			Message:     x.Name + " is primary",
+			CompletedAt: v.now,
+		}
 	}
 	if c.From == c.To && !confirmed {
 		c = nil // the primary is the one that it was
 	}
 	d.do(ag.Swap{Next: next, Why: x.Name + " is PRIMARY and is followed: " + cause, Change: c, Result: res})
-	d.event(ag.EventNormal, ag.EventPublished, "%s is PRIMARY and is followed: %s (epoch %d)", x.Name, cause, next.Epoch)
+	d.event(ag.EventNormal, ag.EventPublished, "%s is PRIMARY and is followed: %s (epoch %d)",
+		x.Name, cause, next.Epoch)
 	d.soon("the labels")
 	return true
 }
@@ -191,7 +212,8 @@ func (v *view) followRefusal(x *ag.Replica) refusal {
 		}
 		n++
 		if r.Local.Sequence > x.Local.Sequence {
-			return refuse("R12", "the sequence number of %s is %d, above its %d", r.Name, r.Local.Sequence, x.Local.Sequence)
+			return refuse("R12", "the sequence number of %s is %d, above its %d",
+				r.Name, r.Local.Sequence, x.Local.Sequence)
 		}
 	}
 	_, wx := v.witnessAnswers()

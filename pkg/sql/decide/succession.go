@@ -10,15 +10,16 @@ import (
 const (
 	// maxStarts is how many starts the Lease keeps, for primaries that ended before they wrote their term document.
 	maxStarts = 4
-	// The positions of all starts take at most busyPositions bytes, and restingPositions once the newest is positionsNeeded old.
+	// The positions of all starts take at most busyPositions bytes, and restingPositions once the newest
+	// is positionsNeeded old.
 	busyPositions, restingPositions = 64 << 10, 2 << 10
 	positionsNeeded                 = 10 * time.Minute
 	// noLSN and all above it stand for none.
 	noLSN = "4294967295000000000000000"
 )
 
-// noteSuccession carries the succession into the next record. A start is part of the swap that precedes FAILOVER, and comes from the
-// snapshot of that decision, so it costs the failover no request.
+// noteSuccession carries the succession into the next record. A start is part of the swap that precedes FAILOVER, and
+// comes from the snapshot of that decision, so it costs the failover no request.
 func (v *view) noteSuccession(next *ag.Authority) {
 	s, noted := v.auth.Succession()
 	granted := next.Epoch != v.auth.Epoch
@@ -51,8 +52,8 @@ func phaseOf(a ag.Authority) ag.OperationPhase {
 	return a.Operation.Phase
 }
 
-// hadNoPrimary reports whether the present grant is proven to end without a primary: it has no holder, FAILOVER was not sent, or
-// it was refused with 41142 and no earlier one has raised the sequence number.
+// hadNoPrimary reports whether the present grant is proven to end without a primary: it has no holder, FAILOVER was not
+// sent, or it was refused with 41142 and no earlier one has raised the sequence number.
 func (v *view) hadNoPrimary() bool {
 	s, noted := v.auth.Succession()
 	t := v.holder()
@@ -68,11 +69,15 @@ func (v *view) hadNoPrimary() bool {
 		notPrimary(t) && t.Local.Sequence == start.Sequence
 }
 
-// termStart says up to where a replica has the log of the previous primary. An LSN alone does not: a replica that has not followed
-// that primary can have other log at the same LSNs.
+// termStart says up to where a replica has the log of the previous primary. An LSN alone does not: a replica that has
+// not followed that primary can have other log at the same LSNs.
 func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.TermStart {
 	start := ag.TermStart{
-		Epoch: s.Epoch, Previous: s.Previous, Replica: t.Name, At: v.now, Forced: next.Noted() && next.Notes.Term.Forced,
+		Epoch:    s.Epoch,
+		Previous: s.Previous,
+		Replica:  t.Name,
+		At:       v.now,
+		Forced:   next.Noted() && next.Notes.Term.Forced,
 	}
 	if !isPrimary(t) {
 		start.Sequence = t.Local.Sequence
@@ -105,8 +110,8 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	return start
 }
 
-// received is an LSN below which a copy has all log, or "". If the hardened LSN names the last block instead of the next one, the
-// last log backup of an idle database ends above it; the copy's own note of that backup covers this case.
+// received is an LSN below which a copy has all log, or "". If the hardened LSN names the last block instead of the
+// next one, the last log backup of an idle database ends above it; the copy's own note of that backup covers this case.
 func received(db ag.Database) (lsn string) {
 	for _, l := range []string{db.HardenedLSN, db.BackedUpLSN} {
 		if ag.CompareLSN(l, lsn) > 0 && ag.CompareLSN(l, noLSN) < 0 {
@@ -120,7 +125,10 @@ func received(db ag.Database) (lsn string) {
 func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 	starts = slices.Clone(starts[max(0, len(starts)-maxStarts):])
 	room := busyPositions
-	if n := len(starts); n > 0 && v.primary() != nil && v.auth.Operation == nil && elapsed(starts[n-1].At, v.now) >= positionsNeeded {
+	if n := len(starts); n > 0 &&
+		v.primary() != nil &&
+		v.auth.Operation == nil &&
+		elapsed(starts[n-1].At, v.now) >= positionsNeeded {
 		room = restingPositions
 	}
 	for i := range slices.Backward(starts) {

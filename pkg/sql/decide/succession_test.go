@@ -13,7 +13,8 @@ import (
 func (w *world) succession() (out string) {
 	s, _ := w.lease.Succession()
 	for _, t := range s.Starts {
-		out += fmt.Sprintf("epoch %d: %s continues epoch %d from %q, again=%t forced=%t\n", t.Epoch, t.Replica, t.Previous, t.Positions.Of("orders"), t.Again, t.Forced)
+		out += fmt.Sprintf("epoch %d: %s continues epoch %d from %q, again=%t forced=%t\n",
+			t.Epoch, t.Replica, t.Previous, t.Positions.Of("orders"), t.Again, t.Forced)
 	}
 	return out
 }
@@ -25,9 +26,23 @@ func nominated(t *testing.T) (Input, *ag.Replica) {
 	a := &in.Authority
 	to.Local.Databases[0].HardenedLSN = "200"
 	a.Epoch, a.Holder, a.Operation = 3, runOf(to), &ag.Operation{Phase: ag.PhaseFencing}
-	a.Notes = &ag.Notes{Term: ag.Term{Epoch: 3}, Succession: ag.Succession{Epoch: 3, Holder: a.Holder.Identity(), Previous: 2, Starts: []ag.TermStart{
-		{Epoch: 2, Previous: 1, Replica: "mssql-0", Sequence: to.Local.Sequence - 1, Positions: ag.Position("orders", "100")},
-	}}}
+	a.Notes = &ag.Notes{
+		Term: ag.Term{Epoch: 3},
+		Succession: ag.Succession{
+			Epoch:    3,
+			Holder:   a.Holder.Identity(),
+			Previous: 2,
+			Starts: []ag.TermStart{
+				{
+					Epoch:     2,
+					Previous:  1,
+					Replica:   "mssql-0",
+					Sequence:  to.Local.Sequence - 1,
+					Positions: ag.Position("orders", "100"),
+				},
+			},
+		},
+	}
 	return in, to
 }
 
@@ -45,23 +60,63 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 		previous int64
 		lsn      string
 	}{
-		"it has followed":         {change: func(*ag.Authority, *ag.Local) {}, previous: 2, lsn: "200"},
-		"a log backup ends above": {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" }, previous: 2, lsn: "201"},
-		"the server shows none":   {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" }, previous: 2, lsn: ""},
-		"it has not heard of it":  {change: func(_ *ag.Authority, l *ag.Local) { l.Sequence-- }, previous: 2, lsn: "100"},
-		"that one is unconfirmed": {change: func(a *ag.Authority, _ *ag.Local) {
-			a.LastPrimary = "mssql-1"
-			a.MaybePrimary = []string{"mssql-0"}
-		}, previous: 2, lsn: "100"},
-		"an unrecorded promotion": {change: func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} }, previous: 0, lsn: "200"},
-		"a promotion by hand":     {change: func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} }, previous: 0, lsn: "200"},
-		"forced and stale": {change: func(a *ag.Authority, _ *ag.Local) {
-			a.Notes.Term.Forced = true
-			a.Stale = []string{"mssql-1"}
-		}, previous: 0, lsn: "200"},
-		"an older release granted":  {change: func(a *ag.Authority, _ *ag.Local) { a.Epoch = 5 }, previous: 4, lsn: "200"},
-		"an older release promoted": {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhasePromoting }, previous: 0, lsn: ""},
-		"it has written since":      {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhaseDemoting }, previous: 0, lsn: ""},
+		"it has followed": {change: func(*ag.Authority, *ag.Local) {}, previous: 2, lsn: "200"},
+		"a log backup ends above": {
+			change:   func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" },
+			previous: 2,
+			lsn:      "201",
+		},
+		"the server shows none": {
+			change:   func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" },
+			previous: 2,
+			lsn:      "",
+		},
+		"it has not heard of it": {
+			change:   func(_ *ag.Authority, l *ag.Local) { l.Sequence-- },
+			previous: 2,
+			lsn:      "100",
+		},
+		"that one is unconfirmed": {
+			change: func(a *ag.Authority, _ *ag.Local) {
+				a.LastPrimary = "mssql-1"
+				a.MaybePrimary = []string{"mssql-0"}
+			},
+			previous: 2,
+			lsn:      "100",
+		},
+		"an unrecorded promotion": {
+			change:   func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} },
+			previous: 0,
+			lsn:      "200",
+		},
+		"a promotion by hand": {
+			change:   func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} },
+			previous: 0,
+			lsn:      "200",
+		},
+		"forced and stale": {
+			change: func(a *ag.Authority, _ *ag.Local) {
+				a.Notes.Term.Forced = true
+				a.Stale = []string{"mssql-1"}
+			},
+			previous: 0,
+			lsn:      "200",
+		},
+		"an older release granted": {
+			change:   func(a *ag.Authority, _ *ag.Local) { a.Epoch = 5 },
+			previous: 4,
+			lsn:      "200",
+		},
+		"an older release promoted": {
+			change:   func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhasePromoting },
+			previous: 0,
+			lsn:      "",
+		},
+		"it has written since": {
+			change:   func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhaseDemoting },
+			previous: 0,
+			lsn:      "",
+		},
 	} {
 		in, to := nominated(t)
 		c.change(&in.Authority, &to.Local)
@@ -101,7 +156,9 @@ func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	in.Authority.Notes.Succession.Starts = slices.Repeat([]ag.TermStart{start}, 10)
 	many := promotedRecord(in)
 	starts := many.Notes.Succession.Starts
-	if size(one) > 29_000 || size(many) > 58_000 || starts[len(starts)-1].Positions.Of(to.Local.Databases[800].Name) != lsn {
+	if size(one) > 29_000 ||
+		size(many) > 58_000 ||
+		starts[len(starts)-1].Positions.Of(to.Local.Databases[800].Name) != lsn {
 		t.Errorf("%d bytes after one promotion, %d after many", size(one), size(many))
 	}
 	w := newWorld(3)

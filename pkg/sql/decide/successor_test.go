@@ -21,19 +21,31 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 		make  func() *world
 		moves bool
 	}{
-		"as it is by default":            {make: func() *world { return newWorld(3) }, moves: true},
-		"automatic failover is off":      {make: func() *world { return newWorld(3, func(w *world) { w.policy.AutoFailover = false }) }, moves: true},
-		"no commit waits for a copy":     {make: func() *world { return newWorld(2, explicit(0)) }, moves: true},
-		"the primary hands nothing over": {make: func() *world { return newWorld(3, func(w *world) { w.policy.Handover = false }) }, moves: true},
-		"neither the one nor the other": {make: func() *world {
-			return newWorld(3, func(w *world) {
-				w.policy.Handover = false
-				w.policy.AutoFailover = false
-			})
-		}, moves: false},
+		"as it is by default": {make: func() *world { return newWorld(3) }, moves: true},
+		"automatic failover is off": {
+			make:  func() *world { return newWorld(3, func(w *world) { w.policy.AutoFailover = false }) },
+			moves: true,
+		},
+		"no commit waits for a copy": {make: func() *world { return newWorld(2, explicit(0)) }, moves: true},
+		"the primary hands nothing over": {
+			make:  func() *world { return newWorld(3, func(w *world) { w.policy.Handover = false }) },
+			moves: true,
+		},
+		"neither the one nor the other": {
+			make: func() *world {
+				return newWorld(3, func(w *world) {
+					w.policy.Handover = false
+					w.policy.AutoFailover = false
+				})
+			},
+			moves: false,
+		},
 		"the others move on request":    {make: func() *world { return newWorld(2, manual) }, moves: false},
 		"the other one is asynchronous": {make: func() *world { return newWorld(1, withAsync) }, moves: false},
-		"clusterType NONE":              {make: func() *world { return newWorld(3, func(w *world) { w.policy.External = false }) }, moves: false},
+		"clusterType NONE": {
+			make:  func() *world { return newWorld(3, func(w *world) { w.policy.External = false }) },
+			moves: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

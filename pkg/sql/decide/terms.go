@@ -37,7 +37,9 @@ func (v *view) promotedHere(name string) bool {
 		}
 	}
 	op := v.auth.Operation
-	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing) && v.auth.Holder.Replica == name
+	return op != nil &&
+		(op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing) &&
+		v.auth.Holder.Replica == name
 }
 
 // unfenced: this replica lost the Lease, and no promotion has followed yet.
@@ -129,7 +131,10 @@ func withoutThis(a *ag.Authority, op *ag.Operation, target string) []string {
 	switch {
 	case op.Before > 0:
 		return less(list, target)
-	case op.Kind != ag.OperationForced && n >= 0 && list[n] == target && (target == a.LastPrimary || contains(list[:n], target)):
+	case op.Kind != ag.OperationForced &&
+		n >= 0 &&
+		list[n] == target &&
+		(target == a.LastPrimary || contains(list[:n], target)):
 		return list[:n]
 	}
 	return list // release 0.1.0 kept one place of each

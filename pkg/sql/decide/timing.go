@@ -21,7 +21,9 @@ func (v *view) longerTimings() []ag.RunTiming {
 		}
 	}
 	for _, t := range v.in.Memory.Timings {
-		said := slices.ContainsFunc(out, func(o ag.RunTiming) bool { return o.PodUID == t.PodUID && o.Nonce == t.Nonce })
+		said := slices.ContainsFunc(out, func(o ag.RunTiming) bool {
+			return o.PodUID == t.PodUID && o.Nonce == t.Nonce
+		})
 		if !said && v.mayHoldWriteLease(t) {
 			out = append(out, t)
 		}

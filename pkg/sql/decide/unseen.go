@@ -47,15 +47,24 @@ func (v *view) unseen(seen *ag.Replica) refusal {
 		r := &v.snap.Replicas[i]
 		before := v.recordedSequence(r.Name)
 		// One that had missed the last promotion gets no later number by its own: it names itself, though.
-		promoted := r.Local.Sequence>>32 > highest>>32 || (r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name))
+		promoted := r.Local.Sequence>>32 > highest>>32 ||
+			(r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name))
 		lacked := before < ended || (before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name))
-		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
-			promoted && before > 0 && lacked && (seen == nil || seen.Name == r.Name) {
+		if r.Mode == ag.ModeSynchronous &&
+			reached(r) &&
+			v.identity(r).none() &&
+			!v.explained(r) &&
+			!contains(v.auth.Stale, r.Name) &&
+			promoted &&
+			before > 0 &&
+			lacked &&
+			(seen == nil || seen.Name == r.Name) {
 			doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + r.Name
 			if seen != nil {
 				doubt = "it had fallen behind before; if it was forced"
 			}
-			return v.refuseUntilChosen(r.Name, v.closest(last, ended), "%s, it lacks what %s has acknowledged", doubt, v.auth.LastPrimary)
+			return v.refuseUntilChosen(r.Name, v.closest(last, ended), "%s, it lacks what %s has acknowledged",
+				doubt, v.auth.LastPrimary)
 		}
 	}
 	return refusal{}
@@ -70,23 +79,36 @@ func (v *view) forcedLast() refusal {
 	}
 	var newest *ag.Replica
 	for i := range v.snap.Replicas {
-		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous && reached(r) && (newest == nil || ag.Newer(r, newest) > 0) {
+		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous &&
+			reached(r) &&
+			(newest == nil || ag.Newer(r, newest) > 0) {
 			newest = r
 		}
 	}
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
-		if newest != nil && !reached(r) && (r.Mode == ag.ModeAsynchronous || (r.Mode == ag.ModeSynchronous && v.witness() != nil)) {
-			x := refuse("R12", "%s does not answer, and may have been forced to primary last: its return ends this; without it, %s has the newest configuration%s",
+		if newest != nil &&
+			!reached(r) &&
+			(r.Mode == ag.ModeAsynchronous || (r.Mode == ag.ModeSynchronous && v.witness() != nil)) {
+			x := refuse("R12",
+				"%s does not answer, and may have been forced to primary last: its return ends this; without it, "+
+					"%s has the newest configuration%s",
 				r.Name, newest.Name, v.force(newest.Name))
 			x.offers = []string{newest.Name}
 			return x
 		}
 		if newest != nil && len(v.auth.MaybePrimary) == 0 && twins(r, newest) {
-			return v.refuseUntilChosen(newest.Name, r.Name, "%s and %s each say that they were primary last, and their sequence numbers are equal", newest.Name, r.Name)
+			return v.refuseUntilChosen(newest.Name, r.Name,
+				"%s and %s each say that they were primary last, and their sequence numbers are equal",
+				newest.Name, r.Name)
 		}
-		if newest != nil && r.Mode == ag.ModeAsynchronous && v.identity(r).none() && !v.explained(r) && r.Local.Sequence>>32 > newest.Local.Sequence>>32 {
-			return v.refuseUntilChosen(r.Name, newest.Name, "%s is asynchronous and was primary last, after a forced failover", r.Name)
+		if newest != nil &&
+			r.Mode == ag.ModeAsynchronous &&
+			v.identity(r).none() &&
+			!v.explained(r) &&
+			r.Local.Sequence>>32 > newest.Local.Sequence>>32 {
+			return v.refuseUntilChosen(r.Name, newest.Name,
+				"%s is asynchronous and was primary last, after a forced failover", r.Name)
 		}
 	}
 	return refusal{}
@@ -104,7 +126,8 @@ func (v *view) forked() refusal {
 	if name == "" {
 		return refusal{}
 	}
-	return v.refuseUntilChosen(sides[0][0], sides[1][0], "one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
+	return v.refuseUntilChosen(sides[0][0], sides[1][0],
+		"one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
 		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), name)
 }
 

@@ -44,7 +44,9 @@ func newView(in Input) *view {
 		}
 	}
 	v.pol.Replicas = append([]ag.ReplicaPolicy(nil), in.Policy.Replicas...)
-	sort.SliceStable(v.pol.Replicas, func(i, j int) bool { return v.pol.Replicas[i].Ordinal < v.pol.Replicas[j].Ordinal })
+	sort.SliceStable(v.pol.Replicas, func(i, j int) bool {
+		return v.pol.Replicas[i].Ordinal < v.pol.Replicas[j].Ordinal
+	})
 	v.timings = v.longerTimings()
 	v.tm = v.longestTiming()
 	v.watch = v.look()

@@ -70,7 +70,8 @@ func (v *view) withoutCopy(p *ag.Replica) string {
 		if r := v.fullest(); r != nil {
 			way = "force a failover to a replica that has it" + v.force(r.Name)
 		}
-		return fmt.Sprintf(commitsAreBlocked+"database %s is RESTORING outside the group on the primary; %s", db.Name, way)
+		return fmt.Sprintf(commitsAreBlocked+"database %s is RESTORING outside the group on the primary; %s",
+			db.Name, way)
 	}
 	return ""
 }
@@ -103,9 +104,12 @@ func (v *view) tooFew(p *ag.Replica) string {
 	way := "the durability can be lowered in the spec"
 	switch {
 	case !v.pol.External: // removing the field leaves the number as it is
-		way = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that number: set it to %d", have)
+		way = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
+			"number: set it to %d", have)
 	case !v.neverLowered():
-		way = "the instance manager has not lowered that number yet, for which a majority of the replicas must be connected"
+		way = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
+			"must be connected"
 	}
-	return fmt.Sprintf(commitsAreBlocked+"%d synchronized secondaries required, %d available; %s; %s%s", k, have, strings.Join(missing, "; "), way, disconnected(v.pol, v.snap, p))
+	return fmt.Sprintf(commitsAreBlocked+"%d synchronized secondaries required, %d available; %s; %s%s",
+		k, have, strings.Join(missing, "; "), way, disconnected(v.pol, v.snap, p))
 }

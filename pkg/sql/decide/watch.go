@@ -23,7 +23,23 @@ func (v *view) look() ag.Watch { return Look(v.in.Watch, v.auth, v.in.Clock, v.t
 // 0, so that an event is not counted as a reading of its own.
 func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watch {
 	end := c.Ended
-	w := ag.Watch{Renewals: a.Renewals, Epoch: a.Epoch, Seen: end, Lags: old.Lags, Seedings: old.Seedings, Recoveries: old.Recoveries, NotWriting: old.NotWriting, Died: old.Died, CommitsWait: old.CommitsWait, Isolated: old.Isolated, SlowCommits: old.SlowCommits, SlowLog: old.SlowLog, Request: old.Request, Drain: old.Drain, Reads: ag.Reads{From: end, Last: end, Counted: 1, CountedAt: end}}
+	w := ag.Watch{
+		Renewals:    a.Renewals,
+		Epoch:       a.Epoch,
+		Seen:        end,
+		Lags:        old.Lags,
+		Seedings:    old.Seedings,
+		Recoveries:  old.Recoveries,
+		NotWriting:  old.NotWriting,
+		Died:        old.Died,
+		CommitsWait: old.CommitsWait,
+		Isolated:    old.Isolated,
+		SlowCommits: old.SlowCommits,
+		SlowLog:     old.SlowLog,
+		Request:     old.Request,
+		Drain:       old.Drain,
+		Reads:       ag.Reads{From: end, Last: end, Counted: 1, CountedAt: end},
+	}
 	w.Move = old.Move
 	w.Unacknowledged = old.Unacknowledged
 	if old.Epoch == w.Epoch && old.Renewals == w.Renewals && old.Seen <= end {

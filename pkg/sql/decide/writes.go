@@ -56,13 +56,16 @@ func (p Pass) Writes() ag.Writes {
 	case r.Local.Reach != ag.ReachOK:
 		return p.unreached(r)
 	case r.Local.Role != ag.RolePrimary:
-		return p.noPrimary(holder + " holds the primary Lease, but its role is " + cmp.Or(string(r.Local.Role), "unknown"))
+		return p.noPrimary(
+			holder + " holds the primary Lease, but its role is " + cmp.Or(string(r.Local.Role), "unknown"),
+		)
 	case p.tookOffline(holder):
 		return p.noPrimary("primary " + holder + " was taken offline for a role change")
 	}
 	for _, d := range r.Local.Databases {
 		if d.NotOnline() && someOnline(r) && p.labeled(r) {
-			why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s", len(notOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
+			why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s",
+				len(notOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
 			return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
 		}
 		if d.NotOnline() {
@@ -71,13 +74,25 @@ func (p Pass) Writes() ag.Writes {
 	}
 	waited := max(r.Local.CommitWait, r.Local.CommitPendingFor).Truncate(second)
 	if why := p.commitsBlocked(r); why != "" {
-		return ag.Writes{State: ag.WritesBlocked, Why: "commits on primary " + holder + " are blocked: " + why, Since: p.Now.Add(-waited)}
+		return ag.Writes{
+			State: ag.WritesBlocked,
+			Why:   "commits on primary " + holder + " are blocked: " + why,
+			Since: p.Now.Add(-waited),
+		}
 	}
 	if !p.labeled(r) {
-		return ag.Writes{State: ag.WritesNotRouted, Why: "the pod of primary " + holder + " does not have the role label that the write Service selects", Since: p.Now}
+		return ag.Writes{
+			State: ag.WritesNotRouted,
+			Why:   "the pod of primary " + holder + " does not have the role label that the write Service selects",
+			Since: p.Now,
+		}
 	}
 	if p.commitsSlow(r) {
-		return ag.Writes{State: ag.WritesSlow, Why: "commits on primary " + holder + " are waiting for secondaries. " + checkNetwork(p.Policy), Since: p.Now.Add(-waited)}
+		return ag.Writes{
+			State: ag.WritesSlow,
+			Why:   "commits on primary " + holder + " are waiting for secondaries. " + checkNetwork(p.Policy),
+			Since: p.Now.Add(-waited),
+		}
 	}
 	return ag.Writes{State: ag.WritesOK, Why: holder + " is the primary"}
 }
@@ -97,19 +112,27 @@ func (p Pass) noPrimary(why string) ag.Writes {
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// unreached is the verdict when the holder does not respond. One failed check is no outage, unless the holder is suspected or has exited.
+// unreached is the verdict when the holder does not respond. One failed check is no outage, unless the holder is
+// suspected or has exited.
 func (p Pass) unreached(r *ag.Replica) ag.Writes {
 	renewed := p.Decision.Watch.Reads.Counted == 1 // a moment ago: it may be only the operator that cannot reach it
-	if p.Authority.Operation != nil || (p.Memory.PrimaryFailure != nil && !renewed) || !p.Memory.HeadlessSince.IsZero() {
+	if p.Authority.Operation != nil ||
+		(p.Memory.PrimaryFailure != nil && !renewed) ||
+		!p.Memory.HeadlessSince.IsZero() {
 		return p.noPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
 	}
-	return ag.Writes{State: ag.WritesUnknown, Why: "primary " + r.Name + " did not respond (" + string(r.Local.Reach) + ")"}
+	return ag.Writes{
+		State: ag.WritesUnknown,
+		Why:   "primary " + r.Name + " did not respond (" + string(r.Local.Reach) + ")",
+	}
 }
 
 // tookOffline: the snapshot is older than this pass's own OFFLINE, which may have worked even without an answer.
 func (p Pass) tookOffline(name string) bool {
 	for _, o := range p.Outcomes {
-		if a, ok := o.Action.(ag.TakeOffline); ok && a.Replica == name && (o.Err == nil || o.Err.Kind == ag.ErrTimeout) {
+		if a, ok := o.Action.(ag.TakeOffline); ok &&
+			a.Replica == name &&
+			(o.Err == nil || o.Err.Kind == ag.ErrTimeout) {
 			return true
 		}
 	}
@@ -135,7 +158,11 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 		}
 	}
 	l := r.Local
-	facts := ag.CommitFacts{Databases: len(l.Databases), LeaseExpired: l.LeaseEnabled && l.LeaseRemaining == 0, Synchronized: len(p.Snapshot.Replicas)}
+	facts := ag.CommitFacts{
+		Databases:    len(l.Databases),
+		LeaseExpired: l.LeaseEnabled && l.LeaseRemaining == 0,
+		Synchronized: len(p.Snapshot.Replicas),
+	}
 	if r.Mode != ag.ModeAsynchronous {
 		facts.Required = int(l.RequiredToCommit)
 	}
@@ -193,15 +220,17 @@ func (p Pass) synchronized(name string) int {
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil || !r.Remote.Connected {
 			continue
 		}
-		if c := database(r.Remote.Databases, name); c == nil || c.Sync == ag.SyncSynchronized || (c.Sync == ag.SyncUnknown && c.Joined) {
+		if c := database(r.Remote.Databases, name); c == nil ||
+			c.Sync == ag.SyncSynchronized ||
+			(c.Sync == ag.SyncUnknown && c.Joined) {
 			n++
 		}
 	}
 	return n
 }
 
-// onlyIn continues a message with the databases that lack secondaries, unless all do. SQL Server refuses access to these
-// alone (Msg 988), as it does to a new database until its first copy is synchronized.
+// onlyIn continues a message with the databases that lack secondaries, unless all do. SQL Server refuses access to
+// these alone (Msg 988), as it does to a new database until its first copy is synchronized.
 func onlyIn(closed []string, all int) string {
 	switch len(closed) {
 	case all:
@@ -222,14 +251,19 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 	return false
 }
 
-// disconnected continues a message with the secondaries that run and yet have no connection to the primary, if there are any.
+// disconnected continues a message with the secondaries that run and yet have no connection to the
+// primary, if there are any.
 // The network is not to blame for one that has the volume of another pod.
 func disconnected(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
 	var names []string
 	misplaced := ""
 	for i := range s.Replicas {
 		switch r := &s.Replicas[i]; {
-		case r.Name == primary.Name || r.Mode == ag.ModeAsynchronous || !notPrimary(r) || r.Remote == nil || r.Remote.Connected:
+		case r.Name == primary.Name ||
+			r.Mode == ag.ModeAsynchronous ||
+			!notPrimary(r) ||
+			r.Remote == nil ||
+			r.Remote.Connected:
 		case r.Local.ServerName != "" && !sameServer(r.Local.ServerName, r.Name):
 			misplaced += fmt.Sprintf(". %s has a volume of %s: correct that first", r.Name, r.Local.ServerName)
 		default:
@@ -239,7 +273,8 @@ func disconnected(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
 	if len(names) == 0 {
 		return misplaced
 	}
-	return misplaced + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s", strings.Join(names, " and "), checkNetwork(policy))
+	return misplaced + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
+		strings.Join(names, " and "), checkNetwork(policy))
 }
 
 func checkNetwork(policy ag.Policy) string {

@@ -17,7 +17,11 @@ func seedingSince(t *testing.T) Pass {
 	}
 	for i := range p.Snapshot.Replicas {
 		if r := &p.Snapshot.Replicas[i]; r.Name == p.Holder() {
-			r.Local.Databases = append(r.Local.Databases, ag.Database{Name: "new", State: ag.DatabaseOnline, Joined: true})
+			r.Local.Databases = append(r.Local.Databases, ag.Database{
+				Name:   "new",
+				State:  ag.DatabaseOnline,
+				Joined: true,
+			})
 		} else {
 			r.Remote.Databases = append(r.Remote.Databases, ag.Database{Name: "new"})
 		}
@@ -48,10 +52,20 @@ func TestANewerReadingOfThePrimaryWithdrawsReadiness(t *testing.T) {
 func TestAMisplacedVolumeIsNotBlamedOnTheNetwork(t *testing.T) {
 	t.Parallel()
 	s := ag.Snapshot{Replicas: []ag.Replica{
-		{Name: "a", Mode: ag.ModeSynchronous, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, ServerName: "a"}},
-		{Name: "b", Mode: ag.ModeSynchronous, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, ServerName: "c"}, Remote: &ag.Remote{}},
+		{
+			Name:  "a",
+			Mode:  ag.ModeSynchronous,
+			Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, ServerName: "a"},
+		},
+		{
+			Name:   "b",
+			Mode:   ag.ModeSynchronous,
+			Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, ServerName: "c"},
+			Remote: &ag.Remote{},
+		},
 	}}
-	if got, want := disconnected(ag.Policy{}, s, &s.Replicas[0]), ". b has a volume of c: correct that first"; got != want {
+	if got, want := disconnected(ag.Policy{}, s, &s.Replicas[0]),
+		". b has a volume of c: correct that first"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -13,17 +13,47 @@ func TestLearn(t *testing.T) {
 		change func(*ag.Authority)
 		want   Standing
 	}{
-		"this run holds it":                        {change: func(*ag.Authority) {}, want: StandingHolder},
-		"another replica holds it":                 {change: func(a *ag.Authority) { a.Holder = other() }, want: StandingOther},
-		"an earlier run of this pod holds it":      {change: func(a *ag.Authority) { a.Holder.Nonce = "n0" }, want: StandingOther},
-		"nobody holds it":                          {change: func(a *ag.Authority) { a.Holder = ag.Run{} }, want: StandingOther},
-		"it is missing":                            {change: func(a *ag.Authority) { a.Exists = false }, want: StandingNoProof},
-		"it is of another custom resource":         {change: func(a *ag.Authority) { a.AGUID = "cr-0" }, want: StandingNoProof},
-		"its epoch is older than what was seen":    {change: func(a *ag.Authority) { a.Epoch = 2 }, want: StandingNoProof},
-		"its rule is older than what was seen":     {change: func(a *ag.Authority) { a.Rule.Number = 6 }, want: StandingNoProof},
-		"it is of an earlier moment of the grant":  {change: func(a *ag.Authority) { a.Swaps = 19 }, want: StandingNoProof},
-		"it was written by one who does not count": {change: func(a *ag.Authority) { a.Swaps = 0 }, want: StandingHolder},
-		"a later epoch of another replica's run":   {change: func(a *ag.Authority) { a.Epoch, a.Holder = 4, other() }, want: StandingOther},
+		"this run holds it": {change: func(*ag.Authority) {}, want: StandingHolder},
+		"another replica holds it": {
+			change: func(a *ag.Authority) { a.Holder = other() },
+			want:   StandingOther,
+		},
+		"an earlier run of this pod holds it": {
+			change: func(a *ag.Authority) { a.Holder.Nonce = "n0" },
+			want:   StandingOther,
+		},
+		"nobody holds it": {
+			change: func(a *ag.Authority) { a.Holder = ag.Run{} },
+			want:   StandingOther,
+		},
+		"it is missing": {
+			change: func(a *ag.Authority) { a.Exists = false },
+			want:   StandingNoProof,
+		},
+		"it is of another custom resource": {
+			change: func(a *ag.Authority) { a.AGUID = "cr-0" },
+			want:   StandingNoProof,
+		},
+		"its epoch is older than what was seen": {
+			change: func(a *ag.Authority) { a.Epoch = 2 },
+			want:   StandingNoProof,
+		},
+		"its rule is older than what was seen": {
+			change: func(a *ag.Authority) { a.Rule.Number = 6 },
+			want:   StandingNoProof,
+		},
+		"it is of an earlier moment of the grant": {
+			change: func(a *ag.Authority) { a.Swaps = 19 },
+			want:   StandingNoProof,
+		},
+		"it was written by one who does not count": {
+			change: func(a *ag.Authority) { a.Swaps = 0 },
+			want:   StandingHolder,
+		},
+		"a later epoch of another replica's run": {
+			change: func(a *ag.Authority) { a.Epoch, a.Holder = 4, other() },
+			want:   StandingOther,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -99,12 +129,28 @@ func TestMayRenewLease(t *testing.T) {
 		op     *ag.Operation
 		want   bool
 	}{
-		"a PRIMARY renews":                                      {server: primary(), op: nil, want: true},
-		"a server that is RESOLVING stops renewing":             {server: Server{Running: true, Role: ag.RoleResolving}, op: nil, want: false},
-		"a RESOLVING target of an operation renews":             {server: Server{Running: true, Role: ag.RoleResolving}, op: op, want: true},
-		"a server that does not answer goes on renewing":        {server: Server{Running: true, LastRole: ag.RolePrimary}, op: nil, want: true},
-		"a server that does not run stops renewing":             {server: Server{}, op: nil, want: false},
-		"a SECONDARY stops renewing while no operation is seen": {server: Server{Running: true, Role: ag.RoleSecondary}, op: nil, want: false},
+		"a PRIMARY renews": {server: primary(), op: nil, want: true},
+		"a server that is RESOLVING stops renewing": {
+			server: Server{Running: true, Role: ag.RoleResolving},
+			op:     nil,
+			want:   false,
+		},
+		"a RESOLVING target of an operation renews": {
+			server: Server{Running: true, Role: ag.RoleResolving},
+			op:     op,
+			want:   true,
+		},
+		"a server that does not answer goes on renewing": {
+			server: Server{Running: true, LastRole: ag.RolePrimary},
+			op:     nil,
+			want:   true,
+		},
+		"a server that does not run stops renewing": {server: Server{}, op: nil, want: false},
+		"a SECONDARY stops renewing while no operation is seen": {
+			server: Server{Running: true, Role: ag.RoleSecondary},
+			op:     nil,
+			want:   false,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -128,7 +174,11 @@ func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 		phase ag.OperationPhase
 		want  bool
 	}{
-		"a RESOLVING nominee while the earlier holders are fenced": {role: ag.RoleResolving, phase: ag.PhaseFencing, want: false},
+		"a RESOLVING nominee while the earlier holders are fenced": {
+			role:  ag.RoleResolving,
+			phase: ag.PhaseFencing,
+			want:  false,
+		},
 		"a SECONDARY nominee":                          {role: ag.RoleSecondary, phase: ag.PhaseFencing, want: false},
 		"a nominee that does not answer":               {role: ag.RoleUnknown, phase: ag.PhaseFencing, want: false},
 		"a nominee that is PRIMARY already":            {role: ag.RolePrimary, phase: ag.PhaseFencing, want: true},
@@ -159,7 +209,12 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 	for _, tt := range []struct {
 		now  time.Duration
 		want bool
-	}{{now: 10 * time.Second, want: true}, {now: 15 * time.Second, want: true}, {now: 15*time.Second + 1, want: false}, {now: time.Minute, want: false}} {
+	}{
+		{now: 10 * time.Second, want: true},
+		{now: 15 * time.Second, want: true},
+		{now: 15*time.Second + 1, want: false},
+		{now: time.Minute, want: false},
+	} {
 		v := s.MayRenewWriteLease(primary(), tt.now)
 		if v.OK != tt.want {
 			t.Errorf("at %s: %+v, want %v", tt.now, v, tt.want)
@@ -175,7 +230,11 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 	if v := s.MayRenewWriteLease(Server{Running: true, Role: ag.RoleResolving}, 11*time.Second); v.OK {
 		t.Error("a RESOLVING server's write lease is renewed while no operation runs")
 	}
-	if v := s.MayRenewWriteLease(Server{Running: true, Role: ag.RolePrimary, NoWriteLease: true}, 11*time.Second); v.OK {
+	if v := s.MayRenewWriteLease(Server{
+		Running:      true,
+		Role:         ag.RolePrimary,
+		NoWriteLease: true,
+	}, 11*time.Second); v.OK {
 		t.Error("a write lease that is not there is renewed")
 	}
 }
@@ -216,11 +275,22 @@ func TestClockJump(t *testing.T) {
 			if !after.Proof.Valid || after.MayRenewWriteLease(primary(), 12*time.Second).OK {
 				t.Error("after a jump the remaining write lease is to be read before it is renewed")
 			}
-			if v := after.Kill(KillInput{Now: 12 * time.Second, Server: primary(), RemainingKnown: true, Remaining: 16 * time.Second}); !v.OK {
+			if v := after.Kill(KillInput{
+				Now:            12 * time.Second,
+				Server:         primary(),
+				RemainingKnown: true,
+				Remaining:      16 * time.Second,
+			}); !v.OK {
 				t.Error("R6: a remaining lease above L survives a jump")
 			}
 			ok := after.JumpChecked(14*time.Second, 12*time.Second)
-			if !ok.MayRenewWriteLease(primary(), 12*time.Second).OK || ok.Kill(KillInput{Now: 12 * time.Second, Server: primary(), RemainingKnown: true, Remaining: 16 * time.Second}).OK {
+			if !ok.MayRenewWriteLease(primary(), 12*time.Second).OK ||
+				ok.Kill(KillInput{
+					Now:            12 * time.Second,
+					Server:         primary(),
+					RemainingKnown: true,
+					Remaining:      16 * time.Second,
+				}).OK {
 				t.Error("a remaining lease in order ends the alarm")
 			}
 		})
@@ -236,17 +306,55 @@ func TestKill(t *testing.T) {
 		in   KillInput
 		want bool
 	}{
-		"PRIMARY within its lease":                      {in: KillInput{Now: 30 * time.Second, Server: primary()}, want: false},
-		"PRIMARY at the last moment":                    {in: KillInput{Now: 31900 * time.Millisecond, Server: primary()}, want: false},
-		"PRIMARY although OFFLINE was sent":             {in: KillInput{Now: 32 * time.Second, Server: primary()}, want: true},
-		"frozen PRIMARY after its last moment":          {in: KillInput{Now: 32 * time.Second, Server: frozen}, want: true},
-		"RESOLVING after the lease":                     {in: KillInput{Now: 39 * time.Second, Server: Server{Running: true, Role: ag.RoleResolving, LastRole: ag.RolePrimary}}, want: false},
-		"a group without a write lease":                 {in: KillInput{Now: time.Hour, Server: Server{Running: true, Role: ag.RolePrimary, NoWriteLease: true}}, want: false},
-		"a server that is gone":                         {in: KillInput{Now: time.Hour, Server: Server{}}, want: false},
-		"one bad answer of the diagnostics":             {in: KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 1, MaxBadDiagnostics: 2}, want: false},
-		"two bad answers of the diagnostics":            {in: KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 2, MaxBadDiagnostics: 2}, want: true},
-		"a secondary beyond saving is killed as well":   {in: KillInput{Now: 30 * time.Second, Server: Server{Running: true, Role: ag.RoleSecondary}, BadDiagnostics: 2, MaxBadDiagnostics: 2}, want: true},
-		"a long lease without a clock jump is no alarm": {in: KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: time.Hour}, want: false},
+		"PRIMARY within its lease": {
+			in:   KillInput{Now: 30 * time.Second, Server: primary()},
+			want: false,
+		},
+		"PRIMARY at the last moment": {
+			in:   KillInput{Now: 31900 * time.Millisecond, Server: primary()},
+			want: false,
+		},
+		"PRIMARY although OFFLINE was sent": {
+			in:   KillInput{Now: 32 * time.Second, Server: primary()},
+			want: true,
+		},
+		"frozen PRIMARY after its last moment": {
+			in:   KillInput{Now: 32 * time.Second, Server: frozen},
+			want: true,
+		},
+		"RESOLVING after the lease": {
+			in: KillInput{
+				Now:    39 * time.Second,
+				Server: Server{Running: true, Role: ag.RoleResolving, LastRole: ag.RolePrimary},
+			},
+			want: false,
+		},
+		"a group without a write lease": {
+			in:   KillInput{Now: time.Hour, Server: Server{Running: true, Role: ag.RolePrimary, NoWriteLease: true}},
+			want: false,
+		},
+		"a server that is gone": {in: KillInput{Now: time.Hour, Server: Server{}}, want: false},
+		"one bad answer of the diagnostics": {
+			in:   KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 1, MaxBadDiagnostics: 2},
+			want: false,
+		},
+		"two bad answers of the diagnostics": {
+			in:   KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 2, MaxBadDiagnostics: 2},
+			want: true,
+		},
+		"a secondary beyond saving is killed as well": {
+			in: KillInput{
+				Now:               30 * time.Second,
+				Server:            Server{Running: true, Role: ag.RoleSecondary},
+				BadDiagnostics:    2,
+				MaxBadDiagnostics: 2,
+			},
+			want: true,
+		},
+		"a long lease without a clock jump is no alarm": {
+			in:   KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: time.Hour},
+			want: false,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -272,12 +380,42 @@ func TestStepDown(t *testing.T) {
 		role ag.Role
 		want bool
 	}{
-		"within the last lease":                        {s: proven, now: 29900 * time.Millisecond, role: ag.RolePrimary, want: false},
-		"q before nothing may write":                   {s: proven, now: 30 * time.Second, role: ag.RolePrimary, want: true},
-		"a new proof":                                  {s: proven.Renewed(*proven.Record, 29*time.Second), now: 31 * time.Second, role: ag.RolePrimary, want: false},
-		"it has stepped down":                          {s: proven, now: 31 * time.Second, role: ag.RoleResolving, want: false},
-		"before the first proof: its promotion's own":  {s: before, now: 24 * time.Second, role: ag.RolePrimary, want: false},
-		"before the first proof: that is about to end": {s: before, now: 25 * time.Second, role: ag.RolePrimary, want: true},
+		"within the last lease": {
+			s:    proven,
+			now:  29900 * time.Millisecond,
+			role: ag.RolePrimary,
+			want: false,
+		},
+		"q before nothing may write": {
+			s:    proven,
+			now:  30 * time.Second,
+			role: ag.RolePrimary,
+			want: true,
+		},
+		"a new proof": {
+			s:    proven.Renewed(*proven.Record, 29*time.Second),
+			now:  31 * time.Second,
+			role: ag.RolePrimary,
+			want: false,
+		},
+		"it has stepped down": {
+			s:    proven,
+			now:  31 * time.Second,
+			role: ag.RoleResolving,
+			want: false,
+		},
+		"before the first proof: its promotion's own": {
+			s:    before,
+			now:  24 * time.Second,
+			role: ag.RolePrimary,
+			want: false,
+		},
+		"before the first proof: that is about to end": {
+			s:    before,
+			now:  25 * time.Second,
+			role: ag.RolePrimary,
+			want: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -299,11 +437,23 @@ func TestKill_AfterAClockJump(t *testing.T) {
 		remaining time.Duration
 		want      bool
 	}{
-		"a lease that ends when a renewal can make it end":    {s: jumped, remaining: 7 * time.Second, want: false},
-		"a lease within L that no renewal makes last so long": {s: jumped, remaining: 7100 * time.Millisecond, want: true},
+		"a lease that ends when a renewal can make it end": {s: jumped, remaining: 7 * time.Second, want: false},
+		"a lease within L that no renewal makes last so long": {
+			s:         jumped,
+			remaining: 7100 * time.Millisecond,
+			want:      true,
+		},
 		"a lease above L": {s: jumped, remaining: 15100 * time.Millisecond, want: true},
-		"a lease within L, of whose renewals nothing is known":     {s: unknown, remaining: 15 * time.Second, want: false},
-		"a lease above L, of whose renewals nothing is known":      {s: unknown, remaining: 15100 * time.Millisecond, want: true},
+		"a lease within L, of whose renewals nothing is known": {
+			s:         unknown,
+			remaining: 15 * time.Second,
+			want:      false,
+		},
+		"a lease above L, of whose renewals nothing is known": {
+			s:         unknown,
+			remaining: 15100 * time.Millisecond,
+			want:      true,
+		},
 		"a lease that has ended, as a clock set forward leaves it": {s: jumped, remaining: 0, want: false},
 	}
 	for name, tt := range tests {
@@ -324,15 +474,35 @@ func TestDiagnosticsBad(t *testing.T) {
 		t    Threshold
 		want bool
 	}{
-		"all clean":                                {d: ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, t: ThresholdQueryProcessing, want: false},
-		"system warning":                           {d: ag.Diagnostics{System: 2}, t: ThresholdSystem, want: false},
-		"system error":                             {d: ag.Diagnostics{System: 3}, t: ThresholdSystem, want: true},
-		"resource error under threshold system":    {d: ag.Diagnostics{Resource: 3}, t: ThresholdSystem, want: false},
-		"resource error under threshold resource":  {d: ag.Diagnostics{Resource: 3}, t: ThresholdResource, want: true},
-		"query error under threshold resource":     {d: ag.Diagnostics{QueryProcessing: 3}, t: ThresholdResource, want: false},
-		"query error under threshold query":        {d: ag.Diagnostics{QueryProcessing: 3}, t: ThresholdQueryProcessing, want: true},
-		"no answer counts under every threshold":   {d: ag.Diagnostics{Error: "time-out"}, t: ThresholdSystem, want: true},
-		"resource error under threshold query":     {d: ag.Diagnostics{Resource: 3}, t: ThresholdQueryProcessing, want: true},
+		"all clean": {
+			d:    ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1},
+			t:    ThresholdQueryProcessing,
+			want: false,
+		},
+		"system warning":                          {d: ag.Diagnostics{System: 2}, t: ThresholdSystem, want: false},
+		"system error":                            {d: ag.Diagnostics{System: 3}, t: ThresholdSystem, want: true},
+		"resource error under threshold system":   {d: ag.Diagnostics{Resource: 3}, t: ThresholdSystem, want: false},
+		"resource error under threshold resource": {d: ag.Diagnostics{Resource: 3}, t: ThresholdResource, want: true},
+		"query error under threshold resource": {
+			d:    ag.Diagnostics{QueryProcessing: 3},
+			t:    ThresholdResource,
+			want: false,
+		},
+		"query error under threshold query": {
+			d:    ag.Diagnostics{QueryProcessing: 3},
+			t:    ThresholdQueryProcessing,
+			want: true,
+		},
+		"no answer counts under every threshold": {
+			d:    ag.Diagnostics{Error: "time-out"},
+			t:    ThresholdSystem,
+			want: true,
+		},
+		"resource error under threshold query": {
+			d:    ag.Diagnostics{Resource: 3},
+			t:    ThresholdQueryProcessing,
+			want: true,
+		},
 		"unknown state 0 is no failure by its own": {d: ag.Diagnostics{}, t: ThresholdQueryProcessing, want: false},
 	}
 	for name, tt := range tests {
@@ -367,7 +537,13 @@ func TestPendingCommit(t *testing.T) {
 func TestAManagerSaysWhenItBegan(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 3, 1, 12, 0, 5, 280_000_000, time.FixedZone("CET", 3600))
-	s := NewState(ag.Run{Replica: "a", PodUID: "pod", Nonce: "run"}, "uid", ag.Timing{}, Instant{Mono: time.Second, Wall: began}, Persisted{})
+	s := NewState(
+		ag.Run{Replica: "a", PodUID: "pod", Nonce: "run"},
+		"uid",
+		ag.Timing{},
+		Instant{Mono: time.Second, Wall: began},
+		Persisted{},
+	)
 	m := s.Manager(11 * time.Second)
 	if !m.StartedAt.Equal(began) || m.StartedAgo != 10*time.Second {
 		t.Errorf("it says that it began at %s, %s ago; want %s, 10s ago", m.StartedAt, m.StartedAgo, began)

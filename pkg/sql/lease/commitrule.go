@@ -59,7 +59,8 @@ type RuleSeen struct {
 	Self         string
 	Configured   []ag.ConfiguredReplica
 	Synchronized []string
-	// Disconnected are the replicas without a connection to this server; Stale those that the record excludes from elections.
+	// Disconnected are the replicas without a connection to this server; Stale those that the record
+	// excludes from elections.
 	Disconnected, Stale []string
 	// Pending: a change of the group's configuration is waiting for its quorum.
 	Pending bool
@@ -115,11 +116,15 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 
 	// R16, late: the server has a synchronous replica that the record lacks.
 	if len(set) > len(seen.Record.Set) && !want.Omit.Has("R16") {
-		return k, []RuleStep{record(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined")}
+		return k, []RuleStep{
+			record(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined"),
+		}
 	}
 	// R19: a hand, or an old configuration, made the server's value lower than the record.
 	if seen.ServerK < seen.Record.K && !want.Omit.Has("R19") {
-		return k, []RuleStep{record(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record")}
+		return k, []RuleStep{
+			record(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
+		}
 	}
 	desired := target
 	if !want.Required && want.K < 0 && synced < target {
@@ -152,7 +157,9 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 	case len(left) > 0 && now-k.LeavingSince >= leaveAfter: // R17
 		remaining := seen.synchronous()
 		if int32(len(seen.syncedOf(remaining))) >= seen.Record.K || want.Omit.Has("R17") {
-			return k, []RuleStep{record(seen.Record, seen.Record.K, without(seen.Record.Set, left), "R17: a replica left")}
+			return k, []RuleStep{
+				record(seen.Record, seen.Record.K, without(seen.Record.Set, left), "R17: a replica left"),
+			}
 		}
 	}
 	return k, nil

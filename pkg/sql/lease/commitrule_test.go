@@ -27,7 +27,18 @@ func TestTargetK(t *testing.T) {
 		k    int32
 		ns   int
 		want int32
-	}{{k: -1, ns: 0, want: 0}, {k: -1, ns: 1, want: 0}, {k: -1, ns: 2, want: 1}, {k: -1, ns: 3, want: 1}, {k: -1, ns: 4, want: 2}, {k: -1, ns: 5, want: 2}, {k: 0, ns: 3, want: 0}, {k: 2, ns: 3, want: 2}, {k: 9, ns: 3, want: 2}, {k: 1, ns: 1, want: 0}} {
+	}{
+		{k: -1, ns: 0, want: 0},
+		{k: -1, ns: 1, want: 0},
+		{k: -1, ns: 2, want: 1},
+		{k: -1, ns: 3, want: 1},
+		{k: -1, ns: 4, want: 2},
+		{k: -1, ns: 5, want: 2},
+		{k: 0, ns: 3, want: 0},
+		{k: 2, ns: 3, want: 2},
+		{k: 9, ns: 3, want: 2},
+		{k: 1, ns: 1, want: 0},
+	} {
 		if got := TargetK(RuleWant{K: tt.k}, tt.ns); got != tt.want {
 			t.Errorf("explicit %d of %d replicas: %d, want %d", tt.k, tt.ns, got, tt.want)
 		}
@@ -40,68 +51,246 @@ func TestPlan(t *testing.T) {
 	required := RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second}
 	long := Keeper{Counting: true, Short: 0}
 	two := three()[:2]
-	lowered := []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=0: 0 of 1 SYNCHRONIZED"}
+	lowered := []string{
+		"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
+		"alter k=0: 0 of 1 SYNCHRONIZED",
+	}
 	tests := map[string]struct {
 		keeper Keeper
 		want   RuleWant
 		seen   RuleSeen
 		plan   []string
 	}{
-		"cut off from both secondaries: the record keeps them electable": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:], Pending: true}, plan: nil},
-		"alone after a forced promotion, which needs no quorum": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:]}, plan: lowered},
-		"cut off, and the others could elect nobody": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:], Stale: all3[2:], Pending: true}, plan: lowered},
-		"a majority is connected, and none of it synchronized": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[2:], Pending: true}, plan: lowered},
-		"all in order": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Synchronized: []string{"MSSQL-1", "MSSQL-2"}}, plan: nil},
-		"a secondary is lost: not yet": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()}, plan: nil},
-		"R14: lowered after relaxAfter, recorded first": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
-			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=0: 0 of 1 SYNCHRONIZED"}},
-		"R18: recorded again in the same step although it is recorded": {keeper: long, want: preferred,
-			seen: RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
-			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=0: 0 of 1 SYNCHRONIZED"}},
-		"Required never lowers": {keeper: long, want: required,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()}, plan: nil},
-		"R15: ALTER first": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(0, all3...), ServerK: 0, Configured: three(), Synchronized: []string{"MSSQL-1"}},
-			plan: []string{"alter k=1: R15: 1 SYNCHRONIZED"}},
-		"R15: recorded when it is in force and met": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three(), Synchronized: []string{"MSSQL-1"}},
-			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R15: in force and met"}},
-		"R15: not recorded when it is in force and not met": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()}, plan: nil},
-		"R16: a replica that joined is recorded before anything else": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, "mssql-0", "mssql-1"), ServerK: 1, Configured: three(), Synchronized: []string{"MSSQL-1", "MSSQL-2"}},
-			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R16: a synchronous replica joined"}},
-		"R17: one that left is recorded when the rest meets k": {keeper: Keeper{Leaving: "mssql-2", LeavingSince: 50 * time.Second}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
-			plan: []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"}},
-		"R17: one that is recorded and not listed may be on its way": {keeper: Keeper{Leaving: "mssql-2", LeavingSince: 51 * time.Second}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}}, plan: nil},
-		"R17: not while the rest does not": {keeper: Keeper{Leaving: "mssql-2"}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two}, plan: nil},
-		"one that leaves does not count, whatever the durability": {keeper: Keeper{}, want: RuleWant{K: 2, Required: true, RelaxAfter: 15 * time.Second},
-			seen: RuleSeen{Record: rule(2, all3...), ServerK: 2, Configured: three(), Synchronized: []string{"MSSQL-1", "MSSQL-2"}, Aside: []string{"mssql-2"}, Leaving: []string{"mssql-2"}},
-			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=1: 1 of 1 SYNCHRONIZED"}},
-		"R19: a value below the record lowers the record first": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 0, Configured: three(), Synchronized: []string{"MSSQL-1"}},
-			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R19: the server's value is below the record"}},
-		"an explicit 0 is kept": {keeper: Keeper{}, want: RuleWant{K: 0},
-			seen: RuleSeen{Record: rule(0, all3...), ServerK: 0, Configured: three(), Synchronized: []string{"MSSQL-1"}}, plan: nil},
-		"after a promotion k is lowered at once: until it is met nobody can read or write": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), PromotedKnown: true, PromotedAt: 109500 * time.Millisecond},
-			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=0: 0 of 1 SYNCHRONIZED"}},
-		"followers that are there already get a moment": {keeper: Keeper{}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), PromotedKnown: true, PromotedAt: 109800 * time.Millisecond}, plan: nil},
-		"where it was met since, a shortage is a lost secondary": {keeper: Keeper{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second}, want: preferred,
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), PromotedKnown: true, PromotedAt: 80 * time.Second}, plan: nil},
-		"Required is never lowered, after a promotion either": {keeper: Keeper{}, want: RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second},
-			seen: RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), PromotedKnown: true, PromotedAt: 80 * time.Second}, plan: nil},
+		"cut off from both secondaries: the record keeps them electable": {
+			keeper: long,
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   three(),
+				Disconnected: all3[1:],
+				Pending:      true,
+			},
+			plan: nil,
+		},
+		"alone after a forced promotion, which needs no quorum": {
+			keeper: long,
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:]},
+			plan:   lowered,
+		},
+		"cut off, and the others could elect nobody": {
+			keeper: long,
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   three(),
+				Disconnected: all3[1:],
+				Stale:        all3[2:],
+				Pending:      true,
+			},
+			plan: lowered,
+		},
+		"a majority is connected, and none of it synchronized": {
+			keeper: long,
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   three(),
+				Disconnected: all3[2:],
+				Pending:      true,
+			},
+			plan: lowered,
+		},
+		"all in order": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1", "MSSQL-2"},
+			},
+			plan: nil,
+		},
+		"a secondary is lost: not yet": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			plan:   nil,
+		},
+		"R14: lowered after relaxAfter, recorded first": {
+			keeper: long,
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			plan: []string{
+				"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
+				"alter k=0: 0 of 1 SYNCHRONIZED",
+			},
+		},
+		"R18: recorded again in the same step although it is recorded": {
+			keeper: long,
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
+			plan: []string{
+				"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
+				"alter k=0: 0 of 1 SYNCHRONIZED",
+			},
+		},
+		"Required never lowers": {
+			keeper: long,
+			want:   required,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			plan:   nil,
+		},
+		"R15: ALTER first": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(0, all3...),
+				ServerK:      0,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: []string{"alter k=1: R15: 1 SYNCHRONIZED"},
+		},
+		"R15: recorded when it is in force and met": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(0, all3...),
+				ServerK:      1,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R15: in force and met"},
+		},
+		"R15: not recorded when it is in force and not met": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
+			plan:   nil,
+		},
+		"R16: a replica that joined is recorded before anything else": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, "mssql-0", "mssql-1"),
+				ServerK:      1,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1", "MSSQL-2"},
+			},
+			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R16: a synchronous replica joined"},
+		},
+		"R17: one that left is recorded when the rest meets k": {
+			keeper: Keeper{Leaving: "mssql-2", LeavingSince: 50 * time.Second},
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
+			plan:   []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"},
+		},
+		"R17: one that is recorded and not listed may be on its way": {
+			keeper: Keeper{Leaving: "mssql-2", LeavingSince: 51 * time.Second},
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
+			plan:   nil,
+		},
+		"R17: not while the rest does not": {
+			keeper: Keeper{Leaving: "mssql-2"},
+			want:   preferred,
+			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two},
+			plan:   nil,
+		},
+		"one that leaves does not count, whatever the durability": {
+			keeper: Keeper{},
+			want:   RuleWant{K: 2, Required: true, RelaxAfter: 15 * time.Second},
+			seen: RuleSeen{
+				Record:       rule(2, all3...),
+				ServerK:      2,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1", "MSSQL-2"},
+				Aside:        []string{"mssql-2"},
+				Leaving:      []string{"mssql-2"},
+			},
+			plan: []string{
+				"record k=1 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
+				"alter k=1: 1 of 1 SYNCHRONIZED",
+			},
+		},
+		"R19: a value below the record lowers the record first": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:       rule(1, all3...),
+				ServerK:      0,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R19: the server's value is below the record"},
+		},
+		"an explicit 0 is kept": {
+			keeper: Keeper{},
+			want:   RuleWant{K: 0},
+			seen: RuleSeen{
+				Record:       rule(0, all3...),
+				ServerK:      0,
+				Configured:   three(),
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: nil,
+		},
+		"after a promotion k is lowered at once: until it is met nobody can read or write": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:        rule(1, all3...),
+				ServerK:       1,
+				Configured:    three(),
+				PromotedKnown: true,
+				PromotedAt:    109500 * time.Millisecond,
+			},
+			plan: []string{
+				"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
+				"alter k=0: 0 of 1 SYNCHRONIZED",
+			},
+		},
+		"followers that are there already get a moment": {
+			keeper: Keeper{},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:        rule(1, all3...),
+				ServerK:       1,
+				Configured:    three(),
+				PromotedKnown: true,
+				PromotedAt:    109800 * time.Millisecond,
+			},
+			plan: nil,
+		},
+		"where it was met since, a shortage is a lost secondary": {
+			keeper: Keeper{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second},
+			want:   preferred,
+			seen: RuleSeen{
+				Record:        rule(1, all3...),
+				ServerK:       1,
+				Configured:    three(),
+				PromotedKnown: true,
+				PromotedAt:    80 * time.Second,
+			},
+			plan: nil,
+		},
+		"Required is never lowered, after a promotion either": {
+			keeper: Keeper{},
+			want:   RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second},
+			seen: RuleSeen{
+				Record:        rule(1, all3...),
+				ServerK:       1,
+				Configured:    three(),
+				PromotedKnown: true,
+				PromotedAt:    80 * time.Second,
+			},
+			plan: nil,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -188,7 +377,8 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 				}
 			}
 			if seen.Record.K > seen.ServerK && !handed {
-				t.Fatalf("the record claims k=%d, in force is %d\n%s", seen.Record.K, seen.ServerK, strings.Join(story, "\n"))
+				t.Fatalf("the record claims k=%d, in force is %d\n%s",
+					seen.Record.K, seen.ServerK, strings.Join(story, "\n"))
 			}
 		}
 	})

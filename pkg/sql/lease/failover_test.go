@@ -9,7 +9,11 @@ import (
 
 func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 	const s = time.Second
-	proven := State{Timing: ag.Timing{A: 5 * s, Q: 2 * s, L: 15 * s}, Proof: Proof{Valid: true, Sent: 100 * s}, ProvenUntil: 122 * s}
+	proven := State{
+		Timing:      ag.Timing{A: 5 * s, Q: 2 * s, L: 15 * s},
+		Proof:       Proof{Valid: true, Sent: 100 * s},
+		ProvenUntil: 122 * s,
+	}
 	own := proven.SawFailover(true, 101*s)
 	for name, c := range map[string]struct {
 		state State
@@ -21,7 +25,9 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 		"of a grant that is not known yet": {state: proven, now: 200 * s, want: false},
 		"after an earlier one has ended":   {state: own.SawFailover(false, 110*s), now: 200 * s, want: false},
 	} {
-		if got := c.state.SawFailover(true, c.now).StepDown(Server{Running: true, Role: ag.RoleResolving}, c.now); got.OK != c.want {
+		if got := c.state.SawFailover(true, c.now).StepDown(
+			Server{Running: true, Role: ag.RoleResolving}, c.now,
+		); got.OK != c.want {
 			t.Errorf("%s: got %+v, want %t", name, got, c.want)
 		}
 	}

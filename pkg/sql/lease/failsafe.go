@@ -55,7 +55,8 @@ func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State
 	case own.GroupID != "" && q.GroupID != "" && !strings.EqualFold(own.GroupID, q.GroupID):
 		return no("the question is about another group (%s, not %s)", q.GroupID, own.GroupID)
 	case s.Persisted.Damaged:
-		return no("what this replica had promised is lost: it answers again when it has run for %s and read the Lease", s.Timing.D())
+		return no("what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
+			s.Timing.D())
 	case s.Omit.Has("R22"):
 		// No seal and no epoch is looked at.
 	case s.Persisted.Seal != nil && q.Epoch < s.Persisted.Seal.Epoch:
@@ -75,10 +76,13 @@ func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State
 	return s, Answer{Replica: s.Self.Replica, OK: true}
 }
 
-// laterThan returns the grant to another run that has followed the one in the question, or nil. A seal is no grant: its swap
-// may have failed. Nor is a Lease that was recreated for the same holder, or without one.
+// laterThan returns the grant to another run that has followed the one in the question, or nil. A seal is no grant: its
+// swap may have failed. Nor is a Lease that was recreated for the same holder, or without one.
 func (s State) laterThan(q Question) *Tell {
-	replaced := q.AGUID == s.AGUID && q.Epoch < s.Persisted.Epoch && !s.Persisted.Holder.Zero() && !s.Persisted.Holder.Same(q.Holder)
+	replaced := q.AGUID == s.AGUID &&
+		q.Epoch < s.Persisted.Epoch &&
+		!s.Persisted.Holder.Zero() &&
+		!s.Persisted.Holder.Same(q.Holder)
 	if !replaced || s.Omit.Has("R22") || s.Omit.Has(omitLater) {
 		return nil
 	}
@@ -139,7 +143,10 @@ func (s State) FailsafeProven(q Question, sent time.Duration, ask []string, need
 			s = s.Hear(*a.Later)
 		}
 	}
-	if Counted(ask, answers) < need || q.Epoch != s.GrantedEpoch || q.Epoch != s.Persisted.Epoch || !q.Holder.Same(s.Self) {
+	if Counted(ask, answers) < need ||
+		q.Epoch != s.GrantedEpoch ||
+		q.Epoch != s.Persisted.Epoch ||
+		!q.Holder.Same(s.Self) {
 		return s, false
 	}
 	if sent < s.JumpedAt {

@@ -29,19 +29,84 @@ func TestAnswerFailsafe(t *testing.T) {
 		own   Follows
 		want  bool
 	}{
-		"the holder of the newest epoch":            {state: peer(), ask: func(*Question) {}, own: Follows{Role: ag.RoleSecondary, GroupID: "G1"}, want: true},
-		"a later epoch than this one has seen":      {state: peer(), ask: func(q *Question) { q.Epoch = 4 }, own: Follows{}, want: true},
-		"another custom resource":                   {state: peer(), ask: func(q *Question) { q.AGUID = "x" }, own: Follows{}, want: false},
-		"another group":                             {state: peer(), ask: func(*Question) {}, own: Follows{GroupID: "g2"}, want: false},
-		"an older epoch":                            {state: peer(), ask: func(q *Question) { q.Epoch = 2 }, own: Follows{}, want: false},
-		"not the holder of that epoch":              {state: peer(), ask: func(q *Question) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} }, own: Follows{}, want: false},
-		"an earlier run of the holder's pod":        {state: peer(), ask: func(q *Question) { q.Holder.Nonce = "n0" }, own: Follows{}, want: false},
-		"nobody":                                    {state: peer(), ask: func(q *Question) { q.Holder = ag.Run{}; q.Epoch = 9 }, own: Follows{}, want: false},
-		"its own server follows another primary":    {state: peer(), ask: func(*Question) {}, own: Follows{Primary: "mssql-2"}, want: false},
-		"its own server follows the asking one":     {state: peer(), ask: func(*Question) {}, own: Follows{Primary: "MSSQL-0"}, want: true},
-		"its own server is PRIMARY":                 {state: peer(), ask: func(*Question) {}, own: Follows{Role: ag.RolePrimary}, want: false},
-		"sealed below the epoch that comes":         {state: sealed, ask: func(*Question) {}, own: Follows{}, want: false},
-		"sealed, and the question is of that epoch": {state: sealed, ask: func(q *Question) { q.Epoch = 4 }, own: Follows{}, want: true},
+		"the holder of the newest epoch": {
+			state: peer(),
+			ask:   func(*Question) {},
+			own:   Follows{Role: ag.RoleSecondary, GroupID: "G1"},
+			want:  true,
+		},
+		"a later epoch than this one has seen": {
+			state: peer(),
+			ask:   func(q *Question) { q.Epoch = 4 },
+			own:   Follows{},
+			want:  true,
+		},
+		"another custom resource": {
+			state: peer(),
+			ask:   func(q *Question) { q.AGUID = "x" },
+			own:   Follows{},
+			want:  false,
+		},
+		"another group": {
+			state: peer(),
+			ask:   func(*Question) {},
+			own:   Follows{GroupID: "g2"},
+			want:  false,
+		},
+		"an older epoch": {
+			state: peer(),
+			ask:   func(q *Question) { q.Epoch = 2 },
+			own:   Follows{},
+			want:  false,
+		},
+		"not the holder of that epoch": {
+			state: peer(),
+			ask:   func(q *Question) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} },
+			own:   Follows{},
+			want:  false,
+		},
+		"an earlier run of the holder's pod": {
+			state: peer(),
+			ask:   func(q *Question) { q.Holder.Nonce = "n0" },
+			own:   Follows{},
+			want:  false,
+		},
+		"nobody": {
+			state: peer(),
+			ask:   func(q *Question) { q.Holder = ag.Run{}; q.Epoch = 9 },
+			own:   Follows{},
+			want:  false,
+		},
+		"its own server follows another primary": {
+			state: peer(),
+			ask:   func(*Question) {},
+			own:   Follows{Primary: "mssql-2"},
+			want:  false,
+		},
+		"its own server follows the asking one": {
+			state: peer(),
+			ask:   func(*Question) {},
+			own:   Follows{Primary: "MSSQL-0"},
+			want:  true,
+		},
+		"its own server is PRIMARY": {
+			state: peer(),
+			ask:   func(*Question) {},
+			own:   Follows{Role: ag.RolePrimary},
+			want:  false,
+		},
+		"sealed below the epoch that comes": {
+			state: sealed,
+			ask:   func(*Question) {},
+			own:   Follows{},
+			want:  false,
+		},
+		"sealed, and the question is of that epoch": {
+			state: sealed,
+			ask:   func(q *Question) { q.Epoch = 4 },
+			own:   Follows{},
+			want:  true,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -52,7 +117,8 @@ func TestAnswerFailsafe(t *testing.T) {
 			if got.OK != tt.want {
 				t.Fatalf("%+v, want %v", got, tt.want)
 			}
-			if m := next.Manager(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) || (!tt.want && m.LastFailsafeAgo != -1) {
+			if m := next.Manager(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) ||
+				(!tt.want && m.LastFailsafeAgo != -1) {
 				t.Errorf("last answer %s ago", m.LastFailsafeAgo)
 			}
 		})
@@ -114,10 +180,30 @@ func TestPeers(t *testing.T) {
 		ask        []string
 		need       int
 	}{
-		"three synchronous, k=1: one of two":       {configured: three(), k: 1, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 1},
-		"three synchronous, k=2: both":             {configured: three(), k: 2, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
-		"three synchronous, k=0: all":              {configured: three(), k: 0, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
-		"with a witness, k=0: it too":              {configured: witness, k: 0, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
+		"three synchronous, k=1: one of two": {
+			configured: three(),
+			k:          1,
+			ask:        []string{"MSSQL-1", "MSSQL-2"},
+			need:       1,
+		},
+		"three synchronous, k=2: both": {
+			configured: three(),
+			k:          2,
+			ask:        []string{"MSSQL-1", "MSSQL-2"},
+			need:       2,
+		},
+		"three synchronous, k=0: all": {
+			configured: three(),
+			k:          0,
+			ask:        []string{"MSSQL-1", "MSSQL-2"},
+			need:       2,
+		},
+		"with a witness, k=0: it too": {
+			configured: witness,
+			k:          0,
+			ask:        []string{"MSSQL-1", "MSSQL-2"},
+			need:       2,
+		},
 		"with a witness, k=1: the synchronous one": {configured: witness, k: 1, ask: []string{"MSSQL-1"}, need: 1},
 		"an asynchronous one need not be asked":    {configured: async, k: 0, ask: nil, need: 0},
 		"a single replica never demotes itself":    {configured: three()[:1], k: 0, ask: nil, need: 0},
@@ -142,10 +228,17 @@ func TestFailsafeProven(t *testing.T) {
 	}
 	ask := []string{"mssql-1", "mssql-2"}
 	yes := []Answer{{Replica: "MSSQL-1", OK: true}}
-	if next, ok := s.FailsafeProven(q, 20*time.Second, ask, 1, yes); !ok || !next.Proof.Failsafe || next.Proof.Sent != 20*time.Second {
+	if next, ok := s.FailsafeProven(q, 20*time.Second, ask, 1, yes); !ok ||
+		!next.Proof.Failsafe ||
+		next.Proof.Sent != 20*time.Second {
 		t.Errorf("one of one: %v %+v", ok, next.Proof)
 	}
-	twice := []Answer{{Replica: "mssql-1", OK: true}, {Replica: "mssql-1", OK: true}, {Replica: "mssql-7", OK: true}, {Replica: "mssql-2"}}
+	twice := []Answer{
+		{Replica: "mssql-1", OK: true},
+		{Replica: "mssql-1", OK: true},
+		{Replica: "mssql-7", OK: true},
+		{Replica: "mssql-2"},
+	}
 	if _, ok := s.FailsafeProven(q, 20*time.Second, ask, 2, twice); ok {
 		t.Error("the same one twice, a stranger and a no made two")
 	}
@@ -170,18 +263,30 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 		refuses State
 		goesOn  bool
 	}{
-		"it has seen the grant":          {refuses: sealed.Hear(Tell{AGUID: uid, Epoch: 4, Holder: forced}), goesOn: false},
+		"it has seen the grant": {
+			refuses: sealed.Hear(Tell{AGUID: uid, Epoch: 4, Holder: forced}),
+			goesOn:  false,
+		},
 		"it is sealed, and saw no grant": {refuses: sealed, goesOn: true},
-		"the Lease was made anew for it": {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4, Holder: self()}), goesOn: true},
-		"the new Lease has no holder":    {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
-		"it belongs to another resource": {refuses: NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}), goesOn: true},
+		"the Lease was made anew for it": {
+			refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4, Holder: self()}),
+			goesOn:  true,
+		},
+		"the new Lease has no holder": {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
+		"it belongs to another resource": {
+			refuses: NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}),
+			goesOn:  true,
+		},
 	} {
 		_, no := tt.refuses.AnswerFailsafe(q, Follows{}, 20*time.Second)
 		if no.OK {
 			t.Fatalf("%s: the old holder was confirmed", name)
 		}
 		no.Replica = "mssql-2"
-		s, proven := holder().FailsafeProven(q, 20*time.Second, []string{"mssql-1", "mssql-2"}, 1, []Answer{{Replica: "mssql-1", OK: true}, no})
+		s, proven := holder().FailsafeProven(q, 20*time.Second, []string{"mssql-1", "mssql-2"}, 1, []Answer{
+			{Replica: "mssql-1", OK: true},
+			no,
+		})
 		if _, asks := s.Ask("g1"); proven != tt.goesOn || asks != tt.goesOn {
 			t.Errorf("%s: proven %t, asks again %t, want %t", name, proven, asks, tt.goesOn)
 		}

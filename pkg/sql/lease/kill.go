@@ -52,18 +52,29 @@ func (s State) Kill(in KillInput) Verdict {
 		return Verdict{Why: "the server does not run"}
 	}
 	if in.MaxBadDiagnostics > 0 && in.BadDiagnostics >= in.MaxBadDiagnostics {
-		return Verdict{OK: true, Why: fmt.Sprintf("R7: %d bad answers of sp_server_diagnostics in a row", in.BadDiagnostics)}
+		return Verdict{
+			OK:  true,
+			Why: fmt.Sprintf("R7: %d bad answers of sp_server_diagnostics in a row", in.BadDiagnostics),
+		}
 	}
 	if in.Server.NoWriteLease {
 		return Verdict{Why: "the group has no external write lease"}
 	}
 	if s.JumpUnchecked && in.RemainingKnown && in.Remaining > s.Timing.L {
-		return Verdict{OK: true, Why: fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, more than %s",
-			in.Remaining, s.Timing.L)}
+		return Verdict{
+			OK: true,
+			Why: fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, more than %s",
+				in.Remaining, s.Timing.L),
+		}
 	}
 	if s.JumpUnchecked && in.RemainingKnown && s.WriteLease.Known && in.Now+in.Remaining > s.WriteLease.MayLastUntil {
-		return Verdict{OK: true, Why: fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, and no renewal makes it last longer than %s",
-			in.Remaining, max(s.WriteLease.MayLastUntil-in.Now, 0))}
+		return Verdict{
+			OK: true,
+			Why: fmt.Sprintf(
+				"R6: after a clock jump the write lease still lasts %s, and no renewal makes it last longer than %s",
+				in.Remaining, max(s.WriteLease.MayLastUntil-in.Now, 0),
+			),
+		}
 	}
 	if s.Omit.Has("R7") {
 		return Verdict{}
@@ -73,9 +84,16 @@ func (s State) Kill(in KillInput) Verdict {
 	silent := in.Server.Role == ag.RoleUnknown && in.Server.LastRole == ag.RolePrimary
 	switch {
 	case late && in.Server.Role == ag.RolePrimary:
-		return Verdict{OK: true, Why: fmt.Sprintf("R7: its authority to write ended %s ago, and OFFLINE has not ended the role PRIMARY", in.Now-end)}
+		return Verdict{
+			OK: true,
+			Why: fmt.Sprintf("R7: its authority to write ended %s ago, and OFFLINE has not ended the role PRIMARY",
+				in.Now-end),
+		}
 	case silent && (late || s.WriteLeaseOver(in.Now)):
-		return Verdict{OK: true, Why: "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer"}
+		return Verdict{
+			OK:  true,
+			Why: "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer",
+		}
 	}
 	return Verdict{}
 }

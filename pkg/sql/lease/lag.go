@@ -50,8 +50,9 @@ const (
 	mostJumps = 16
 )
 
-// Report takes in the newest reading, and returns the report for a proof that is asked for now. It is nil until the server has
-// been PRIMARY in this grant, so that a nominee leaves the report of the last primary alone; from then on it never is.
+// Report takes in the newest reading, and returns the report for a proof that is asked for now. It is nil
+// until the server has been PRIMARY in this grant, so that a nominee leaves the report of the last
+// primary alone; from then on it never is.
 // The caller adds what it knows of the server's configuration.
 func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.watchClock(now)
@@ -105,7 +106,8 @@ func (l *Lags) hidden(replica string) time.Duration {
 }
 
 func (l *Lags) watchClock(now Instant) {
-	if by := (now.Mono - l.last.Mono) - now.Wall.Round(0).Sub(l.last.Wall.Round(0)); !l.last.Wall.IsZero() && by > leastJump {
+	if by := (now.Mono - l.last.Mono) - now.Wall.Round(0).Sub(l.last.Wall.Round(0)); !l.last.Wall.IsZero() &&
+		by > leastJump {
 		l.jumps = append(l.jumps, jumpBack{seen: now.Mono, by: by})
 	}
 	if len(l.jumps) > mostJumps { // counted later than it was, a jump hides no less
@@ -122,9 +124,9 @@ type Heard struct {
 	count int
 }
 
-// completeAfter reports, each newer than the one before, a run knows that it began before the newest was made: the third
-// followed the second, which was not in the Lease yet when this run read the first. Two are too few, because an API server
-// can carry out a renewal long after it was sent.
+// completeAfter reports, each newer than the one before, a run knows that it began before the newest was made: the
+// third followed the second, which was not in the Lease yet when this run read the first. Two are too few, because an
+// API server can carry out a renewal long after it was sent.
 const completeAfter = 3
 
 // Hear takes in a report, which may be nil.

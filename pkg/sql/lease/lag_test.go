@@ -23,12 +23,23 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 		"synchronized":           {{at: 10 * s, replica: &ReplicaLag{}, want: 1}},
 		"the server rounds down": {{at: 10 * s, replica: behind(4), want: 6}},
 		"disconnected":           {{at: 10 * s, replica: behind(4), want: 6}, {at: 40 * s, want: 36}},
-		"suspended":              {{at: 10 * s, replica: &ReplicaLag{}, want: 1}, {at: 40 * s, replica: &ReplicaLag{Stands: true}, want: 31}},
-		"a copy is gone":         {{at: 10 * s, replica: &ReplicaLag{}, want: 1}, {at: 12 * s, replica: &ReplicaLag{Lacks: true}, want: unknown}},
-		"a database joins":       {{at: 10 * s, replica: &ReplicaLag{}, want: 1}, {at: 12 * s, second: true, want: unknown}},
+		"suspended": {
+			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
+			{at: 40 * s, replica: &ReplicaLag{Stands: true}, want: 31},
+		},
+		"a copy is gone": {
+			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
+			{at: 12 * s, replica: &ReplicaLag{Lacks: true}, want: unknown},
+		},
+		"a database joins": {
+			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
+			{at: 12 * s, second: true, want: unknown},
+		},
 		"the clock goes back": {
-			{at: 100 * s, replica: behind(40), want: 42}, {at: 102 * s, jump: -30 * s, replica: behind(12), want: 44},
-			{at: 140 * s, jump: -30 * s, replica: behind(0), want: 32}, {at: 142 * s, jump: -30 * s, replica: behind(0), want: 2},
+			{at: 100 * s, replica: behind(40), want: 42},
+			{at: 102 * s, jump: -30 * s, replica: behind(12), want: 44},
+			{at: 140 * s, jump: -30 * s, replica: behind(0), want: 32},
+			{at: 142 * s, jump: -30 * s, replica: behind(0), want: 2},
 		},
 	} {
 		var l Lags
@@ -41,7 +52,10 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 				in.Replicas = map[string]ReplicaLag{"b": *r.replica}
 			}
 			now := r.at + s/2
-			got, known := l.Report(State{GrantedEpoch: 1}, ag.RolePrimary, in, Instant{Mono: now, Wall: time.Unix(1e9, 0).Add(now + r.jump)}).Behind["b"]
+			got, known := l.Report(State{GrantedEpoch: 1}, ag.RolePrimary, in, Instant{
+				Mono: now,
+				Wall: time.Unix(1e9, 0).Add(now + r.jump),
+			}).Behind["b"]
 			if !known {
 				got = unknown
 			}
@@ -59,7 +73,13 @@ func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 		epoch int64
 		role  ag.Role
 		want  bool
-	}{{epoch: 0, role: ag.RolePrimary, want: false}, {epoch: 1, role: ag.RoleSecondary, want: false}, {epoch: 1, role: ag.RolePrimary, want: true}, {epoch: 1, role: ag.RoleUnknown, want: true}, {epoch: 2, role: ag.RoleResolving, want: false}} {
+	}{
+		{epoch: 0, role: ag.RolePrimary, want: false},
+		{epoch: 1, role: ag.RoleSecondary, want: false},
+		{epoch: 1, role: ag.RolePrimary, want: true},
+		{epoch: 1, role: ag.RoleUnknown, want: true},
+		{epoch: 2, role: ag.RoleResolving, want: false},
+	} {
 		if got := l.Report(State{GrantedEpoch: tt.epoch}, tt.role, LagReading{}, Instant{}) != nil; got != tt.want {
 			t.Errorf("step %d: a report: %v, want %v", i, got, tt.want)
 		}
@@ -69,7 +89,14 @@ func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 	t.Parallel()
 	var h Heard
-	for i, r := range []*ag.LagReport{nil, {Epoch: 1, At: 5}, {Epoch: 1, At: 5}, {Epoch: 1, At: 3}, {Epoch: 1, At: 7}, nil} {
+	for i, r := range []*ag.LagReport{
+		nil,
+		{Epoch: 1, At: 5},
+		{Epoch: 1, At: 5},
+		{Epoch: 1, At: 3},
+		{Epoch: 1, At: 7},
+		nil,
+	} {
 		h = h.Hear(r)
 		if h.Told().Complete {
 			t.Fatalf("complete after report %d", i)

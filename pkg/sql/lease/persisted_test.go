@@ -13,8 +13,17 @@ func TestPersistedIsEqualWhenEveryPartIs(t *testing.T) {
 	t.Parallel()
 	seal := func(epoch int64) *Seal { return &Seal{AGUID: uid, Epoch: epoch, Version: "v1"} }
 	all := []Persisted{
-		{}, {AGUID: uid}, {Epoch: 3}, {Rule: 3}, {Holder: ag.Run{Nonce: "n"}}, {Holder: ag.Run{BootID: "b"}},
-		{Seal: &Seal{}}, {Seal: seal(3)}, {Seal: seal(3)}, {Seal: seal(4)}, {Epoch: 3, Seal: seal(3)},
+		{},
+		{AGUID: uid},
+		{Epoch: 3},
+		{Rule: 3},
+		{Holder: ag.Run{Nonce: "n"}},
+		{Holder: ag.Run{BootID: "b"}},
+		{Seal: &Seal{}},
+		{Seal: seal(3)},
+		{Seal: seal(3)},
+		{Seal: seal(4)},
+		{Epoch: 3, Seal: seal(3)},
 	}
 	for i, a := range all {
 		for k, b := range all {

@@ -89,7 +89,10 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 	case s.Proof.Epoch != s.GrantedEpoch || s.Proof.Epoch < s.Persisted.Epoch:
 		return Verdict{Why: "the proof is of an earlier epoch"}
 	case now-s.Proof.Sent > s.Timing.A && !s.Omit.Has("A"):
-		return Verdict{Why: "the newest proof was sent " + (now - s.Proof.Sent).String() + " ago, more than " + s.Timing.A.String()}
+		return Verdict{
+			Why: "the newest proof was sent " + (now - s.Proof.Sent).String() + " ago, more than " +
+				s.Timing.A.String(),
+		}
 	case server.Role != ag.RolePrimary && (s.Record == nil || s.Record.Operation == nil):
 		return Verdict{Why: "the server is not PRIMARY and no operation is in flight"}
 	case server.Role != ag.RolePrimary && s.Record.Operation.Phase != ag.PhasePromoting:

@@ -34,9 +34,14 @@ func (s State) TakeSeal(q Seal, now time.Duration) (State, SealAnswer) {
 		// Its epoch has come already: holders of lower ones are refused anyway.
 		return s, SealAnswer{OK: true, SealedEpoch: q.Epoch}
 	case q.Epoch < s.Persisted.Epoch:
-		return s, SealAnswer{Why: fmt.Sprintf("epoch %d was seen already, the seal is for %d", s.Persisted.Epoch, q.Epoch)}
+		return s, SealAnswer{
+			Why: fmt.Sprintf("epoch %d was seen already, the seal is for %d", s.Persisted.Epoch, q.Epoch),
+		}
 	case s.Persisted.Seal != nil && s.Persisted.Seal.Epoch > q.Epoch:
-		return s, SealAnswer{Why: fmt.Sprintf("a seal for epoch %d is in force", s.Persisted.Seal.Epoch), SealedEpoch: s.Persisted.Seal.Epoch}
+		return s, SealAnswer{
+			Why:         fmt.Sprintf("a seal for epoch %d is in force", s.Persisted.Seal.Epoch),
+			SealedEpoch: s.Persisted.Seal.Epoch,
+		}
 	}
 	seal := q
 	s.Persisted.Seal = &seal

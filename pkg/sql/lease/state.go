@@ -100,7 +100,15 @@ func NewState(self ag.Run, agUID string, t ag.Timing, started Instant, p Persist
 	if p.AGUID != agUID {
 		p = Persisted{AGUID: agUID}
 	}
-	return State{Self: self, AGUID: agUID, Timing: t, Started: started.Mono, StartedAt: started.Wall.Round(0).UTC(), Persisted: p, Last: started}
+	return State{
+		Self:      self,
+		AGUID:     agUID,
+		Timing:    t,
+		Started:   started.Mono,
+		StartedAt: started.Wall.Round(0).UTC(),
+		Persisted: p,
+		Last:      started,
+	}
 }
 
 // Standing is what a Lease's record says about this run.
@@ -161,7 +169,11 @@ func (s State) credible(a ag.Authority) bool {
 	if s.Omit.Has("R4") {
 		return a.Exists
 	}
-	return a.Exists && a.AGUID == s.AGUID && a.Epoch >= s.Persisted.Epoch && a.Rule.Number >= s.Persisted.Rule && !s.restored(a)
+	return a.Exists &&
+		a.AGUID == s.AGUID &&
+		a.Epoch >= s.Persisted.Epoch &&
+		a.Rule.Number >= s.Persisted.Rule &&
+		!s.restored(a)
 }
 
 // restored: fewer swaps have made this record than one that was seen, so that it is of an
@@ -202,15 +214,30 @@ type Tell struct {
 
 // Tell is this state as the others should hear it.
 func (s State) Tell() Tell {
-	return Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Rule: s.Persisted.Rule, Swaps: s.Persisted.Swaps, Holder: s.Persisted.Holder}
+	return Tell{
+		AGUID:  s.AGUID,
+		Epoch:  s.Persisted.Epoch,
+		Rule:   s.Persisted.Rule,
+		Swaps:  s.Persisted.Swaps,
+		Holder: s.Persisted.Holder,
+	}
 }
 
 // Manager fills the parts of a status that come from this state.
 func (s State) Manager(now time.Duration) ag.Manager {
 	m := ag.Manager{
-		Reach: ag.ReachOK, Nonce: s.Self.Nonce, PodUID: s.Self.PodUID, StartedAgo: now - s.Started, StartedAt: s.StartedAt,
-		HighestEpoch: s.Persisted.Epoch, HighestRule: s.Persisted.Rule, HighestSwaps: s.Persisted.Swaps, LastFailsafeAgo: -1,
-		BootID: s.Self.BootID, Timing: s.Timing, Lag: s.Heard.Told(),
+		Reach:           ag.ReachOK,
+		Nonce:           s.Self.Nonce,
+		PodUID:          s.Self.PodUID,
+		StartedAgo:      now - s.Started,
+		StartedAt:       s.StartedAt,
+		HighestEpoch:    s.Persisted.Epoch,
+		HighestRule:     s.Persisted.Rule,
+		HighestSwaps:    s.Persisted.Swaps,
+		LastFailsafeAgo: -1,
+		BootID:          s.Self.BootID,
+		Timing:          s.Timing,
+		Lag:             s.Heard.Told(),
 	}
 	if s.GrantedEpoch > 0 {
 		m.GrantedAgo = now - s.GrantedAt

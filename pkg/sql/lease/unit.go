@@ -22,7 +22,11 @@ func (s State) WriteLeaseRenewed(now time.Duration) State {
 // MeasureUnit takes the unit from the first reading after a renewal of our own: the one in which
 // about L remains. The units lie so far apart that no other fits.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
-	if s.LeaseUnit > 0 || s.RenewedAt == 0 || s.RenewedAt <= s.JumpedAt || now < s.RenewedAt || now-s.RenewedAt > s.Timing.L/2 {
+	if s.LeaseUnit > 0 ||
+		s.RenewedAt == 0 ||
+		s.RenewedAt <= s.JumpedAt ||
+		now < s.RenewedAt ||
+		now-s.RenewedAt > s.Timing.L/2 {
 		return s
 	}
 	for _, unit := range leaseUnits {

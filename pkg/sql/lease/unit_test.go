@@ -16,8 +16,18 @@ func TestMeasureUnit(t *testing.T) {
 		at    time.Duration
 		want  time.Duration
 	}{
-		"milliseconds":                         {s: renewed, ticks: 13_000, at: 22 * time.Second, want: time.Millisecond},
-		"microseconds":                         {s: renewed, ticks: 13_000_000, at: 22 * time.Second, want: time.Microsecond},
+		"milliseconds": {
+			s:     renewed,
+			ticks: 13_000,
+			at:    22 * time.Second,
+			want:  time.Millisecond,
+		},
+		"microseconds": {
+			s:     renewed,
+			ticks: 13_000_000,
+			at:    22 * time.Second,
+			want:  time.Microsecond,
+		},
 		"100 ns":                               {s: renewed, ticks: 130_000_000, at: 22 * time.Second, want: 100},
 		"no renewal of our own":                {s: holder(), ticks: 13_000, at: 22 * time.Second, want: 0},
 		"a renewal of long ago":                {s: renewed, ticks: 13_000, at: 30 * time.Second, want: 0},

@@ -41,7 +41,8 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 // The verdict says whether the server must be killed.
 func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
 	if age >= ag.LongAlter {
-		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary", age)
+		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary",
+			age)
 
 		return s, Verdict{OK: true, Why: why}
 	}

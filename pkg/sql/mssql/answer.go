@@ -9,9 +9,9 @@ import (
 	driver "github.com/microsoft/go-mssqldb"
 )
 
-// answer is what the server says to one batch. The driver keeps data and messages apart: it reads on only while fewer than 15
-// messages wait, and a lost connection shows in the data alone. So one call always waits for data while the messages are
-// taken, and puts a message of its own behind theirs when it returns.
+// answer is what the server says to one batch. The driver keeps data and messages apart: it reads on only while fewer
+// than 15 messages wait, and a lost connection shows in the data alone. So one call always waits for data while the
+// messages are taken, and puts a message of its own behind theirs when it returns.
 type answer struct {
 	rows     *sql.Rows
 	messages sqlexp.ReturnMessage
@@ -153,7 +153,14 @@ func (a *answer) take(ctx context.Context, m sqlexp.RawMessage, last bool) error
 }
 
 func notice(e driver.Error) Notice {
-	return Notice{Number: e.Number, Class: e.Class, State: e.State, Line: e.LineNo, Text: e.Message, Procedure: e.ProcName}
+	return Notice{
+		Number:    e.Number,
+		Class:     e.Class,
+		State:     e.State,
+		Line:      e.LineNo,
+		Text:      e.Message,
+		Procedure: e.ProcName,
+	}
 }
 
 // columns describes the result set. Raw values need no types, which are expensive to list.

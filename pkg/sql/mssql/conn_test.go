@@ -26,7 +26,9 @@ type handler map[string]func(ctx context.Context, out *tds.Response)
 
 func (h handler) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session, tds.LoginResult, error) {
 	if l.User != user || l.Password != secret {
-		return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{{Number: 18456, Class: 14, State: 1, Text: "Login failed for user."}}}
+		return nil, tds.LoginResult{}, &tds.LoginError{
+			Messages: []tds.Message{{Number: 18456, Class: 14, State: 1, Text: "Login failed for user."}},
+		}
 	}
 	return session{h}, tds.LoginResult{Database: "master"}, nil
 }
@@ -71,8 +73,9 @@ func serve(t *testing.T, h tds.Handler) (string, mssql.Login) {
 	}
 	roots.AddCert(leaf)
 	return l.Addr().String(), mssql.Login{
-		User: user, Password: func(context.Context) (string, error) { return secret, nil },
-		TLS: &tls.Config{RootCAs: roots, ServerName: "ag1-0.ag1.ns.svc"},
+		User:     user,
+		Password: func(context.Context) (string, error) { return secret, nil },
+		TLS:      &tls.Config{RootCAs: roots, ServerName: "ag1-0.ag1.ns.svc"},
 	}
 }
 
@@ -136,12 +139,54 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 		reach   ag.Reach
 		number  int32
 	}{
-		{name: "a wrong password", address: address, login: wrongPassword, kind: ag.ErrLogin, reach: ag.ReachLoginFailed, number: 18456},
-		{name: "a password that cannot be read", address: address, login: noPassword, kind: ag.ErrLogin, reach: ag.ReachLoginFailed, number: 0},
-		{name: "another server at the address", address: address, login: wrongName, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
-		{name: "a port that nobody listens on", address: closed.Addr().String(), login: login, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
-		{name: "a server that accepts and says nothing", address: silent.Addr().String(), login: login, kind: ag.ErrTimeout, reach: ag.ReachTimeout, number: 0},
-		{name: "an address without a port", address: "127.0.0.1", login: login, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
+		{
+			name:    "a wrong password",
+			address: address,
+			login:   wrongPassword,
+			kind:    ag.ErrLogin,
+			reach:   ag.ReachLoginFailed,
+			number:  18456,
+		},
+		{
+			name:    "a password that cannot be read",
+			address: address,
+			login:   noPassword,
+			kind:    ag.ErrLogin,
+			reach:   ag.ReachLoginFailed,
+			number:  0,
+		},
+		{
+			name:    "another server at the address",
+			address: address,
+			login:   wrongName,
+			kind:    ag.ErrUnreachable,
+			reach:   ag.ReachRefused,
+			number:  0,
+		},
+		{
+			name:    "a port that nobody listens on",
+			address: closed.Addr().String(),
+			login:   login,
+			kind:    ag.ErrUnreachable,
+			reach:   ag.ReachRefused,
+			number:  0,
+		},
+		{
+			name:    "a server that accepts and says nothing",
+			address: silent.Addr().String(),
+			login:   login,
+			kind:    ag.ErrTimeout,
+			reach:   ag.ReachTimeout,
+			number:  0,
+		},
+		{
+			name:    "an address without a port",
+			address: "127.0.0.1",
+			login:   login,
+			kind:    ag.ErrUnreachable,
+			reach:   ag.ReachRefused,
+			number:  0,
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +199,8 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 			if e.Kind != tt.kind || e.Number != tt.number || mssql.Reach(err) != tt.reach {
 				t.Errorf("kind %s, number %d, reach %s: %v", e.Kind, e.Number, mssql.Reach(err), err)
 			}
-			if strings.Contains(err.Error(), secret) || (strings.Contains(err.Error(), "other") && tt.kind == ag.ErrLogin) {
+			if strings.Contains(err.Error(), secret) ||
+				(strings.Contains(err.Error(), "other") && tt.kind == ag.ErrLogin) {
 				t.Errorf("the error tells the password: %v", err)
 			}
 			if took := time.Since(started); took > 5*time.Second {
@@ -262,7 +308,8 @@ func TestRefusedBatchesAreErrorsOfTheirOwnKind(t *testing.T) {
 	}
 }
 
-// A session that is closed after a batch that failed must leave nothing that the next one could take for its own answer.
+// A session that is closed after a batch that failed must leave nothing that the next one could take for
+// its own answer.
 func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 	t.Parallel()
 	address, login := serve(t, handler{
@@ -292,7 +339,8 @@ func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 	}
 }
 
-// The driver holds five parts of an answer that nobody reads. With more behind an error, the next batch waited for good.
+// The driver holds five parts of an answer that nobody reads. With more behind an error, the next batch
+// waited for good.
 func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 	t.Parallel()
 	statements := func(before, after int) func(context.Context, *tds.Response) {
@@ -308,7 +356,8 @@ func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 		}
 	}
 	address, login := serve(t, handler{
-		"FIRST": statements(0, 40), "LATER": statements(2, 40),
+		"FIRST":  statements(0, 40),
+		"LATER":  statements(2, 40),
 		"SELECT": func(_ context.Context, out *tds.Response) { one(out, "x", sqltypes.TInt, sqltypes.NewInt(7)) },
 	})
 	for batch, before := range map[string]int{"FIRST fails": 0, "LATER fails": 2} {
@@ -323,7 +372,9 @@ func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 		answered := make(chan struct{})
 		go func() {
 			defer close(answered)
-			if results, err := c.Query(ctx, "SELECT 7"); err != nil || len(results) != 1 || results[0].Row(0).Int("x") != 7 {
+			if results, err := c.Query(ctx, "SELECT 7"); err != nil ||
+				len(results) != 1 ||
+				results[0].Row(0).Int("x") != 7 {
 				t.Errorf("after %s: %v, %v", batch, results, err)
 			}
 		}()

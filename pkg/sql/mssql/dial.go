@@ -75,7 +75,10 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	}
 	port, err := strconv.ParseUint(portText, 10, 16)
 	if err != nil {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s: address %q has no port number", op, address)}
+		return nil, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: fmt.Sprintf("%s: address %q has no port number", op, address),
+		}
 	}
 	if login.Password == nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: op + ": no password for " + login.User}
@@ -88,13 +91,20 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 		login.Database = "master"
 	}
 	config := msdsn.Config{
-		Host: host, Port: port, Protocols: []string{"tcp"},
-		Database: counted(login.Database), User: counted(login.User), Password: counted(password),
-		Encryption: msdsn.EncryptionRequired, HostInCertificateProvided: true,
-		ReadOnlyIntent: login.ReadOnlyIntent,
-		AppName:        d.AppName, DisableRetry: true, DialTimeout: -1,
-		TLSConfig: clientTLS(login.TLS),
-		Encoding:  msdsn.EncodeParameters{Timezone: time.UTC},
+		Host:                      host,
+		Port:                      port,
+		Protocols:                 []string{"tcp"},
+		Database:                  counted(login.Database),
+		User:                      counted(login.User),
+		Password:                  counted(password),
+		Encryption:                msdsn.EncryptionRequired,
+		HostInCertificateProvided: true,
+		ReadOnlyIntent:            login.ReadOnlyIntent,
+		AppName:                   d.AppName,
+		DisableRetry:              true,
+		DialTimeout:               -1,
+		TLSConfig:                 clientTLS(login.TLS),
+		Encoding:                  msdsn.EncodeParameters{Timezone: time.UTC},
 	}
 	link := &link{net: d.Net, host: host}
 	c := driver.NewConnectorConfig(config)
@@ -117,8 +127,8 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	return &session{db: db, conn: conn, link: link, address: address}, nil
 }
 
-// counted makes up for the driver's counting characters where the protocol counts UTF-16 units: it would cut off the end
-// of what has an emoji. The server does not read the blanks that are added.
+// counted makes up for the driver's counting characters where the protocol counts UTF-16 units: it would cut off the
+// end of what has an emoji. The server does not read the blanks that are added.
 func counted(s string) string {
 	return s + strings.Repeat(" ", len(utf16.Encode([]rune(s)))-utf8.RuneCountInString(s))
 }
@@ -128,7 +138,9 @@ func counted(s string) string {
 func clientTLS(given *tls.Config) *tls.Config {
 	if given == nil {
 		return &tls.Config{
-			InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, DynamicRecordSizingDisabled: true,
+			InsecureSkipVerify:          true,
+			MinVersion:                  tls.VersionTLS12,
+			DynamicRecordSizingDisabled: true,
 			// Go's default adds a post-quantum key, which costs a tenth of a login and protects nothing on loopback.
 			CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384, tls.CurveP521},
 		}
@@ -249,8 +261,8 @@ func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 	return results, nil
 }
 
-// read reads the answer to its end, also behind an error. The driver's plain way of reading returns at the first error and
-// leaves the rest unread, and the next batch of the session would then wait for good.
+// read reads the answer to its end, also behind an error. The driver's plain way of reading returns at the first error
+// and leaves the rest unread, and the next batch of the session would then wait for good.
 func (s *session) read(ctx context.Context, batch string) ([]Result, error) {
 	var all collector
 	a := &answer{into: &all, raw: true}

@@ -45,7 +45,10 @@ func statementError(address string, err, ctxErr error) *ag.Error {
 	if ctxErr != nil || timedOut(err) {
 		return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no answer from %s in time", address)}
 	}
-	return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("connection to %s lost while waiting for the answer: %v", address, err)}
+	return &ag.Error{
+		Kind:    ag.ErrTimeout,
+		Message: fmt.Sprintf("connection to %s lost while waiting for the answer: %v", address, err),
+	}
 }
 
 // msgError finds the server's own answer in err: its last error gives number and
@@ -71,7 +74,10 @@ func msgError(err error) *ag.Error {
 }
 
 func timedOut(err error) bool {
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ETIMEDOUT) {
+	if errors.Is(err, context.DeadlineExceeded) ||
+		errors.Is(err, context.Canceled) ||
+		errors.Is(err, os.ErrDeadlineExceeded) ||
+		errors.Is(err, syscall.ETIMEDOUT) {
 		return true
 	}
 	var n net.Error

@@ -34,7 +34,10 @@ func ExecGuarded(ctx context.Context, c Conn, batch string) error {
 			continue
 		}
 		if r.Row(0).Text(tsql.RefusedColumn) == tsql.RefusedExpired {
-			return &ag.Error{Kind: ag.ErrExpired, Message: "the statement reached the server after its expiry: nothing was done"}
+			return &ag.Error{
+				Kind:    ag.ErrExpired,
+				Message: "the statement reached the server after its expiry: nothing was done",
+			}
 		}
 		return &ag.Error{Kind: ag.ErrGuard, Message: "the replica has changed since it was observed: nothing was done"}
 	}

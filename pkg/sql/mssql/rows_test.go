@@ -21,7 +21,9 @@ func TestRows_AreThoseOfTheFirstResultOfABatchThatSucceeded(t *testing.T) {
 		if rows, err := Rows(tt.results, tt.err); len(rows) != tt.want || !errors.Is(err, tt.err) {
 			t.Errorf("%s: Rows gives %v, %v", name, rows, err)
 		}
-		if row, err := FirstRow(tt.results, tt.err); (row != nil) != (tt.want > 0) || (row != nil && row.Int("n") != 1) || !errors.Is(err, tt.err) {
+		if row, err := FirstRow(tt.results, tt.err); (row != nil) != (tt.want > 0) ||
+			(row != nil && row.Int("n") != 1) ||
+			!errors.Is(err, tt.err) {
 			t.Errorf("%s: FirstRow gives %v, %v", name, row, err)
 		}
 	}

@@ -124,7 +124,11 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 		number int32
 	}{
 		{batch: "SELECT; BACKUP", want: [][]string{one, percents(1, 20)}, number: 0},
-		{batch: "STATISTICS", want: [][]string{{"columns n", "row 1", "row 2", "end"}, percents(1, 40), one}, number: 0},
+		{
+			batch:  "STATISTICS",
+			want:   [][]string{{"columns n", "row 1", "row 2", "end"}, percents(1, 40), one},
+			number: 0,
+		},
 		{batch: "INSERT", want: [][]string{{"affected 7"}, one, {"affected 8"}}, number: 0},
 		{batch: "FAILS", want: [][]string{one, {"no such table"}, percents(1, 1)}, number: 208},
 		{batch: "NOTHING", want: nil, number: 0},
@@ -192,7 +196,8 @@ func TestStream_LeavesAUsableSessionWhenItEndsEarly(t *testing.T) {
 		t.Errorf("the sink failed: %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := c.(mssql.Streamer).Stream(ctx, "BACKUP it", &broken{end: cancel}); mssql.AsError(err) == nil || errors.Is(err, full) {
+	if err := c.(mssql.Streamer).Stream(ctx, "BACKUP it", &broken{end: cancel}); mssql.AsError(err) == nil ||
+		errors.Is(err, full) {
 		t.Errorf("interrupted: %v", err)
 	}
 	if err := stream(t, c, "SELECT it", &heard{}); err != nil {

@@ -41,7 +41,8 @@ const (
 	LoginReserved LoginStep = "reserved"
 	// LoginPowerful: it is not the application's yet, and has rights on the server.
 	LoginPowerful LoginStep = "powerful"
-	// LoginOtherName: it is not the application's yet, and only the server's collation takes its name for the wanted one.
+	// LoginOtherName: it is not the application's yet, and only the server's collation takes its name for
+	// the wanted one.
 	LoginOtherName LoginStep = "other name"
 )
 
@@ -90,8 +91,8 @@ type FoundUser struct {
 	Owner bool
 	// User of the login, whatever it is called; empty when there is none.
 	User string
-	// Orphan: the user with the login's name belongs to no login, as after a restore. Taken: it belongs to another one, or
-	// is something else.
+	// Orphan: the user with the login's name belongs to no login, as after a restore. Taken: it belongs to another one,
+	// or is something else.
 	Orphan, Taken bool
 	// Permitted: User has permissions of its own.
 	Permitted bool
@@ -145,7 +146,9 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 	if !c.Create {
 		has = f.RolesOf(user)
 	}
-	if i := slices.IndexFunc(has, func(role string) bool { return rules(f.Members, role) }); i >= 0 && c.Adopt && f.Trusted {
+	if i := slices.IndexFunc(has, func(role string) bool { return rules(f.Members, role) }); i >= 0 &&
+		c.Adopt &&
+		f.Trusted {
 		return UserChange{Refused: has[i]}
 	}
 	for _, role := range want.Roles {

@@ -8,8 +8,8 @@ import (
 )
 
 // Revoked is what a login with exact rights loses in one database: what the operator has granted and is no longer
-// declared. declared is nil for a database that the spec does not name. The user goes only if the operator has created it,
-// and no person has given it anything.
+// declared. declared is nil for a database that the spec does not name. The user goes only if the operator has created
+// it, and no person has given it anything.
 func Revoked(declared *ag.LoginDatabase, granted ag.LoginGrant, f FoundUser) (roles []string, user bool) {
 	if f.User == "" {
 		return nil, false
@@ -29,12 +29,15 @@ func StillGranted(granted ag.LoginGrant, f FoundUser) ag.LoginGrant {
 	left := ag.LoginGrant{Database: granted.Database}
 	if f.User != "" {
 		left.User = granted.User
-		left.Roles = slices.DeleteFunc(f.RolesOf(f.User), func(role string) bool { return !containsFold(granted.Roles, role) })
+		left.Roles = slices.DeleteFunc(f.RolesOf(f.User), func(role string) bool {
+			return !containsFold(granted.Roles, role)
+		})
 	}
 	return left
 }
 
-// JoinGrants has each database of the lists once, with all that they name there. Databases without a grant are left out.
+// JoinGrants has each database of the lists once, with all that they name there. Databases without a
+// grant are left out.
 func JoinGrants(lists ...[]ag.LoginGrant) []ag.LoginGrant {
 	var all []ag.LoginGrant
 	for _, g := range slices.Concat(lists...) {

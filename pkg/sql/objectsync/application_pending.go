@@ -6,7 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostPending bounds the logins with pending grants. An entry stays behind only if its object is deleted in that moment.
+// mostPending bounds the logins with pending grants. An entry stays behind only if its object is deleted
+// in that moment.
 const mostPending = 200
 
 // PendingGrants are the operator's grants that the status of their object does not show yet.

@@ -10,8 +10,9 @@ import (
 // RecentBackup is the age up to which a full backup counts: a weekly schedule, and a day for a run that is late.
 const RecentBackup = 8 * 24 * time.Hour
 
-// LastFullBackup is when a database of the primary was last backed up on any server; zero if never. Backups of an earlier
-// database of that name have another family. Where the primary does not tell the family, only its own history counts.
+// LastFullBackup is when a database of the primary was last backed up on any server; zero if never.
+// Backups of an earlier database of that name have another family. Where the primary does not tell the
+// family, only its own history counts.
 func LastFullBackup(name string, primary ag.BackupHistory, others []ag.BackupHistory) time.Time {
 	var last time.Time
 	for _, d := range primary.Databases {

@@ -16,8 +16,19 @@ func TestAdmitted(t *testing.T) {
 		return ag.Login{Name: name, Kind: ag.LoginRole, Roles: roles}
 	}
 	web := login("web", "AA", "readers")
-	web.Permissions = []ag.ServerPermission{{State: "DENY", Name: "VIEW ANY DATABASE"}, {State: "GRANT", Name: "IMPERSONATE", On: "other"}}
-	outside := []ag.Login{login("sa", ag.SIDOfSA), role("base"), login("there", "BB"), login("other", "CC"), role("readers", "base"), role("unused"), web}
+	web.Permissions = []ag.ServerPermission{
+		{State: "DENY", Name: "VIEW ANY DATABASE"},
+		{State: "GRANT", Name: "IMPERSONATE", On: "other"},
+	}
+	outside := []ag.Login{
+		login("sa", ag.SIDOfSA),
+		role("base"),
+		login("there", "BB"),
+		login("other", "CC"),
+		role("readers", "base"),
+		role("unused"),
+		web,
+	}
 	inside := []ag.Login{login("renamed", "BB"), login("other", "DD", "sysadmin")}
 	got := Admitted(outside, inside, []string{ag.SIDOfSA, "AA", "BB", "EE"})
 	var names []string
@@ -28,7 +39,8 @@ func TestAdmitted(t *testing.T) {
 		t.Fatalf("copied: %q", names)
 	}
 	if !reflect.DeepEqual(got[0].Permissions, web.Permissions[:1]) {
-		t.Errorf("web must keep its denial, and must not impersonate another login of the same name: %+v", got[0].Permissions)
+		t.Errorf("web must keep its denial, and must not impersonate another login of the same name: %+v",
+			got[0].Permissions)
 	}
 }
 
@@ -46,7 +58,9 @@ func TestInsideSA_FollowsThePasswordAndIsNeverOpened(t *testing.T) {
 
 func TestTheSystemDatabasesOfAContainedGroupNeedNoDeclaration(t *testing.T) {
 	t.Parallel()
-	primary := &ag.Replica{Local: ag.Local{UserDatabases: []ag.UserDatabase{{Name: "shop_master", Grouped: true}, {Name: "shop_msdb"}}}}
+	primary := &ag.Replica{
+		Local: ag.Local{UserDatabases: []ag.UserDatabase{{Name: "shop_master", Grouped: true}, {Name: "shop_msdb"}}},
+	}
 	for contained, want := range map[bool]int{true: 0, false: 1} {
 		p := ag.Policy{Group: "shop", Contained: contained}
 		if a, b := NotDeclared(p, primary), Undeclared(p, primary); len(a) != want || len(b) != want {

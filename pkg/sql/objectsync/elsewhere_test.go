@@ -20,9 +20,13 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 		taken  string
 		silent []string
 	}{
-		"no other replica":         {},
-		"no other has it":          {others: []Elsewhere{none}},
-		"one has it, one is away":  {others: []Elsewhere{away, none, has("shop-0", false)}, taken: "shop-0", silent: []string{"shop-2 does not respond"}},
+		"no other replica": {},
+		"no other has it":  {others: []Elsewhere{none}},
+		"one has it, one is away": {
+			others: []Elsewhere{away, none, has("shop-0", false)},
+			taken:  "shop-0",
+			silent: []string{"shop-2 does not respond"},
+		},
 		"what the operator left":   {others: []Elsewhere{has("shop-0", true), none}},
 		"nobody else, one is away": {others: []Elsewhere{none, away}, silent: []string{"shop-2 does not respond"}},
 	} {
@@ -39,9 +43,20 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 
 func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 	t.Parallel()
-	r := ag.DatabaseRecord{Databases: []ag.RecordedDatabase{{Name: "crm", Family: "F1", Deleted: true}, {Name: "orders", Family: "F2", Joined: true}}}
+	r := ag.DatabaseRecord{
+		Databases: []ag.RecordedDatabase{
+			{Name: "crm", Family: "F1", Deleted: true},
+			{Name: "orders", Family: "F2", Joined: true},
+		},
+	}
 	for d, want := range map[ag.PeerDatabase]bool{
-		{Name: "crm", Family: "F1"}: true, {Name: "crm", Family: "F3"}: false, {Name: "CRM"}: true, {Name: "crm", Family: "F1", Opens: true}: false, {Name: "orders", Family: "F2"}: false, {Name: "orders", Family: "F1"}: false, {}: false,
+		{Name: "crm", Family: "F1"}:              true,
+		{Name: "crm", Family: "F3"}:              false,
+		{Name: "CRM"}:                            true,
+		{Name: "crm", Family: "F1", Opens: true}: false,
+		{Name: "orders", Family: "F2"}:           false,
+		{Name: "orders", Family: "F1"}:           false,
+		{}:                                       false,
 	} {
 		if WasDeleted(r, d) != want {
 			t.Errorf("%+v: want %t", d, want)
@@ -52,9 +67,18 @@ func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 func TestLastLogBackup_OfAllReplicas(t *testing.T) {
 	t.Parallel()
 	at := func(replica, by string, hour int) Elsewhere {
-		return Elsewhere{Replica: replica, PeerDatabase: ag.PeerDatabase{LogBackup: &ag.LogBackup{By: by, At: time.Date(2026, 1, 2, hour, 0, 0, 0, time.UTC)}}}
+		return Elsewhere{
+			Replica: replica,
+			PeerDatabase: ag.PeerDatabase{
+				LogBackup: &ag.LogBackup{By: by, At: time.Date(2026, 1, 2, hour, 0, 0, 0, time.UTC)},
+			},
+		}
 	}
-	if replica, b := LastLogBackup([]Elsewhere{at("shop-0", "ann", 13), at("shop-1", "bob", 14), {Replica: "shop-2"}}); replica != "shop-1" || b.By != "bob" {
+	if replica, b := LastLogBackup([]Elsewhere{
+		at("shop-0", "ann", 13),
+		at("shop-1", "bob", 14),
+		{Replica: "shop-2"},
+	}); replica != "shop-1" || b.By != "bob" {
 		t.Errorf("%s on %s", b.By, replica)
 	}
 	if replica, _ := LastLogBackup([]Elsewhere{{Replica: "shop-2"}}); replica != "" {

@@ -11,20 +11,22 @@ import (
 // certificatePrefix must not begin with kubectl_mssql, because the archive leaves out such certificates.
 const certificatePrefix = "encryption_"
 
-// CertificateName returns the name of the successor of a certificate, which can be "". The random part keeps apart the certificates
-// that two primaries create before either knows of the other's.
+// CertificateName returns the name of the successor of a certificate, which can be "". The random part keeps apart the
+// certificates that two primaries create before either knows of the other's.
 func CertificateName(newest, random string) string {
 	var generation int
 	_, _ = fmt.Sscanf(newest, certificatePrefix+"%d", &generation) // 0 if there is none
 	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(random))
 }
 
-// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "". names has its certificates by
-// thumbprint. Servers with the same certificates agree.
+// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "". names has its
+// certificates by thumbprint. Servers with the same certificates agree.
 func NewestCertificate(p ag.EncryptionPolicy, names map[string]string) (newest string) {
 	for thumbprint, name := range names {
 		generation, _, _ := strings.Cut(strings.TrimPrefix(name, certificatePrefix), "_")
-		own := strings.HasPrefix(name, certificatePrefix) && len(generation) == 6 && strings.Trim(generation, "0123456789") == ""
+		own := strings.HasPrefix(name, certificatePrefix) &&
+			len(generation) == 6 &&
+			strings.Trim(generation, "0123456789") == ""
 		if (p.FromSecret && thumbprint == p.Brought) || (!p.FromSecret && own && name > names[newest]) {
 			newest = thumbprint
 		}
@@ -72,10 +74,17 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 	changing := slices.ContainsFunc(databases, TDE.changing)
 	for _, d := range databases {
 		outside := d.Apart || (group && !d.Grouped && Ignored(ignored, d.Name))
-		if !Ignored(p.Databases, d.Name) || (outside && !slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) })) {
+		if !Ignored(p.Databases, d.Name) ||
+			(outside &&
+				!slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) })) {
 			continue
 		}
-		plan := TDEPlan{PendingDatabase: ag.PendingDatabase{Name: d.Name, Rotating: d.State == Encrypted && d.step(p.Certificate) == ChangeCertificate}}
+		plan := TDEPlan{
+			PendingDatabase: ag.PendingDatabase{
+				Name:     d.Name,
+				Rotating: d.State == Encrypted && d.step(p.Certificate) == ChangeCertificate,
+			},
+		}
 		plan.WithoutKey = d.Online && d.State == NoEncryptionKey
 		switch step := d.step(p.Certificate); {
 		case outside && !d.Busy:

@@ -25,7 +25,10 @@ func TestNewestCertificate(t *testing.T) {
 		}
 	}
 	for brought, want := range map[string]string{"BB": "BB", "EE": "", "": ""} {
-		if got := objectsync.NewestCertificate(ag.EncryptionPolicy{FromSecret: true, Brought: brought}, names); got != want {
+		if got := objectsync.NewestCertificate(ag.EncryptionPolicy{
+			FromSecret: true,
+			Brought:    brought,
+		}, names); got != want {
 			t.Errorf("the Secret has %q: got %q", brought, got)
 		}
 	}
@@ -43,26 +46,80 @@ func TestPlanTDE(t *testing.T) {
 		databases             []db
 		want                  string
 	}{
-		"a plain database":         {declared: "app", certificate: "AA", databases: []db{app(0, "")}, want: "App create"},
+		"a plain database": {
+			declared:    "app",
+			certificate: "AA",
+			databases:   []db{app(0, "")},
+			want:        "App create",
+		},
 		"no approved certificate":  {declared: "app", certificate: "", databases: []db{app(0, "")}, want: "App wait"},
 		"a person's, not approved": {declared: "app", certificate: "", databases: []db{app(3, "BB")}, want: "App wait"},
 		"it has its key":           {declared: "*", certificate: "AA", databases: []db{app(1, "AA")}, want: "App on"},
-		"another certificate":      {declared: "a*", certificate: "AA", databases: []db{app(3, "BB")}, want: "App change"},
-		"as declared":              {declared: "*", certificate: "AA", databases: []db{app(3, "AA")}, want: "App done"},
-		"a key vault":              {declared: "*", certificate: "AA", databases: []db{app(3, "")}, want: "App done"},
-		"its scan runs":            {declared: "*", certificate: "AA", databases: []db{app(2, "BB")}, want: "App wait"},
-		"another scan runs":        {declared: "app", certificate: "AA", databases: []db{app(0, ""), {Name: "other", State: 2}}, want: "App wait"},
-		"a pattern without match":  {declared: "b*", certificate: "AA", databases: []db{app(0, "")}, want: ""},
-		"no database yet":          {declared: "*", certificate: "AA", databases: nil, want: ""},
-		"being replaced":           {declared: "app", certificate: "AA", databases: []db{{Name: "App", Online: true, Apart: true, Busy: true}}, want: "App wait"},
-		"a misspelled name":        {declared: "ap", certificate: "AA", databases: []db{app(0, "")}, want: "ap blocked"},
-		"read-only and offline":    {declared: "*", certificate: "AA", databases: []db{{Name: "r", Online: true, ReadOnly: true, Grouped: true}, {Name: "o", Grouped: true}, app(0, "")}, want: "r blocked, o blocked, App create"},
-		"not in the group yet":     {declared: "*", certificate: "AA", databases: []db{{Name: "new", Online: true}, {Name: "init", Online: true, Grouped: true, Busy: true}}, want: "new blocked, init wait"},
-		"outside, by a pattern":    {declared: "*", certificate: "AA", databases: []db{{Name: "local", Online: true}, {Name: "copy", Online: true, Apart: true}}, want: ""},
-		"outside, by its name":     {declared: "local", certificate: "AA", databases: []db{{Name: "local", Online: true}}, want: "local blocked"},
+		"another certificate": {
+			declared:    "a*",
+			certificate: "AA",
+			databases:   []db{app(3, "BB")},
+			want:        "App change",
+		},
+		"as declared":   {declared: "*", certificate: "AA", databases: []db{app(3, "AA")}, want: "App done"},
+		"a key vault":   {declared: "*", certificate: "AA", databases: []db{app(3, "")}, want: "App done"},
+		"its scan runs": {declared: "*", certificate: "AA", databases: []db{app(2, "BB")}, want: "App wait"},
+		"another scan runs": {
+			declared:    "app",
+			certificate: "AA",
+			databases:   []db{app(0, ""), {Name: "other", State: 2}},
+			want:        "App wait",
+		},
+		"a pattern without match": {declared: "b*", certificate: "AA", databases: []db{app(0, "")}, want: ""},
+		"no database yet":         {declared: "*", certificate: "AA", databases: nil, want: ""},
+		"being replaced": {
+			declared:    "app",
+			certificate: "AA",
+			databases:   []db{{Name: "App", Online: true, Apart: true, Busy: true}},
+			want:        "App wait",
+		},
+		"a misspelled name": {
+			declared:    "ap",
+			certificate: "AA",
+			databases:   []db{app(0, "")},
+			want:        "ap blocked",
+		},
+		"read-only and offline": {
+			declared:    "*",
+			certificate: "AA",
+			databases: []db{
+				{Name: "r", Online: true, ReadOnly: true, Grouped: true},
+				{Name: "o", Grouped: true},
+				app(0, ""),
+			},
+			want: "r blocked, o blocked, App create",
+		},
+		"not in the group yet": {
+			declared:    "*",
+			certificate: "AA",
+			databases:   []db{{Name: "new", Online: true}, {Name: "init", Online: true, Grouped: true, Busy: true}},
+			want:        "new blocked, init wait",
+		},
+		"outside, by a pattern": {
+			declared:    "*",
+			certificate: "AA",
+			databases:   []db{{Name: "local", Online: true}, {Name: "copy", Online: true, Apart: true}},
+			want:        "",
+		},
+		"outside, by its name": {
+			declared:    "local",
+			certificate: "AA",
+			databases:   []db{{Name: "local", Online: true}},
+			want:        "local blocked",
+		},
 	} {
 		var got []string
-		for _, p := range objectsync.PlanTDE(ag.EncryptionPolicy{Databases: []string{c.declared}, Certificate: c.certificate}, c.databases, true, []string{"local"}) {
+		for _, p := range objectsync.PlanTDE(
+			ag.EncryptionPolicy{Databases: []string{c.declared}, Certificate: c.certificate},
+			c.databases,
+			true,
+			[]string{"local"},
+		) {
 			step := steps[p.Step]
 			if p.Blocked {
 				step = "blocked"

@@ -35,7 +35,9 @@ func (s Server) Fit(l ag.Login, coming map[string]bool) ag.Login {
 	}
 	if len(coming) > 0 {
 		l.Roles = slices.DeleteFunc(slices.Clone(l.Roles), func(r string) bool { return coming[s.fold(r)] })
-		l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool { return p.On != "" && coming[s.fold(p.On)] })
+		l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool {
+			return p.On != "" && coming[s.fold(p.On)]
+		})
 	}
 	return l
 }

@@ -20,8 +20,8 @@ type Uncopied struct {
 	Inventory
 }
 
-// Differences says how a secondary differs from the primary. It looks both ways: what a replica lacked before it was promoted
-// is afterwards what only the former primary has. told are objects in master that are named elsewhere.
+// Differences says how a secondary differs from the primary. It looks both ways: what a replica lacked before it was
+// promoted is afterwards what only the former primary has. told are objects in master that are named elsewhere.
 func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 	ours := here.Names
 	theirs := primary.Names
@@ -40,10 +40,15 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 		return out
 	}
 	if more := Lacking(ours, theirs); len(more) > 0 {
-		out = append(out, "has "+Some(more)+", which the primary lacks and nothing copies: set it up on the primary too, or remove it"+inSpec(more))
+		out = append(out,
+			"has "+Some(more)+", which the primary lacks and nothing copies: "+
+				"set it up on the primary too, or remove it"+
+				inSpec(more))
 	}
 	if here.MaxDOP != primary.MaxDOP {
-		out = append(out, "has max degree of parallelism "+here.MaxDOP+", and the primary has "+primary.MaxDOP+": set one value for all replicas in spec.serverSettings")
+		out = append(out,
+			"has max degree of parallelism "+here.MaxDOP+", and the primary has "+primary.MaxDOP+
+				": set one value for all replicas in spec.serverSettings")
 	}
 	return out
 }

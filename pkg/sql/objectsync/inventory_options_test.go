@@ -17,10 +17,15 @@ func TestDifferences_OfOptionsLeadToTheSpec(t *testing.T) {
 	}{
 		"a missing option":     {here: Uncopied{}, primary: Uncopied{Names: option}, want: true},
 		"an additional option": {here: Uncopied{Names: option}, primary: Uncopied{Inventory: known}, want: true},
-		"parallelism":          {here: Uncopied{}, primary: Uncopied{Inventory: Inventory{Known: true, MaxDOP: "4"}}, want: true},
-		"no option":            {here: Uncopied{}, primary: Uncopied{Names: other}, want: false},
+		"parallelism": {
+			here:    Uncopied{},
+			primary: Uncopied{Inventory: Inventory{Known: true, MaxDOP: "4"}},
+			want:    true,
+		},
+		"no option": {here: Uncopied{}, primary: Uncopied{Names: other}, want: false},
 	} {
-		if got := c.here.Differences(c.primary, nil); len(got) != 1 || strings.Contains(got[0], "spec.serverSettings") != c.want {
+		if got := c.here.Differences(c.primary, nil); len(got) != 1 ||
+			strings.Contains(got[0], "spec.serverSettings") != c.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

@@ -23,8 +23,17 @@ var Jobs = Sort[ag.Job]{
 		add(!slices.Equal(a.Schedules, b.Schedules), "schedules")
 		add(a.Owner != b.Owner, "owner")
 		add(a.Category != b.Category, "category")
-		add(a.Operator != b.Operator || a.NotifyEmail != b.NotifyEmail || a.NotifyEventLog != b.NotifyEventLog, "notifications")
-		add(a.Description != b.Description || a.StartStep != b.StartStep || a.DeleteLevel != b.DeleteLevel || a.Local != b.Local, "options")
+		add(
+			a.Operator != b.Operator || a.NotifyEmail != b.NotifyEmail || a.NotifyEventLog != b.NotifyEventLog,
+			"notifications",
+		)
+		add(
+			a.Description != b.Description ||
+				a.StartStep != b.StartStep ||
+				a.DeleteLevel != b.DeleteLevel ||
+				a.Local != b.Local,
+			"options",
+		)
 		return l
 	},
 }
@@ -45,12 +54,15 @@ const atAgentStart = 64
 
 // StartsWithAgent tells whether a job runs whenever SQL Server Agent starts.
 func StartsWithAgent(j ag.Job) bool {
-	return j.Local && len(j.Steps) > 0 && slices.ContainsFunc(j.Schedules, func(s ag.JobSchedule) bool { return s.Enabled && s.Type == atAgentStart })
+	return j.Local &&
+		len(j.Steps) > 0 &&
+		slices.ContainsFunc(j.Schedules, func(s ag.JobSchedule) bool { return s.Enabled && s.Type == atAgentStart })
 }
 
 // CopiedJob tells whether a job is the same on every server.
 func CopiedJob(name string) bool {
-	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) && !strings.EqualFold(name, "syspolicy_purge_history")
+	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
+		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
 // Rest tells which jobs are to be disabled here because another server is the primary, and remembers which of them run
@@ -76,8 +88,8 @@ func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []str
 	return next, disable
 }
 
-// Due gives the jobs of a primary as the next one is to run them. One that waits here to be enabled is not one that a person
-// has disabled.
+// Due gives the jobs of a primary as the next one is to run them. One that waits here to be enabled is
+// not one that a person has disabled.
 func Due(here []ag.Job, r Record) []ag.Job {
 	here = slices.Clone(here)
 	for i := range here {

@@ -9,7 +9,9 @@ import (
 
 func TestCaptureJobs(t *testing.T) {
 	t.Parallel()
-	capture, cleanup := objectsync.CaptureJobs([]string{"cdc.orders2_capture", "CDC.Orders_capture.A1ACBDED", "cdc.orders_capturex", "nightly"}, "orders")
+	capture, cleanup := objectsync.CaptureJobs([]string{
+		"cdc.orders2_capture", "CDC.Orders_capture.A1ACBDED", "cdc.orders_capturex", "nightly",
+	}, "orders")
 	if capture != "CDC.Orders_capture.A1ACBDED" || cleanup != "" {
 		t.Errorf("got %q and %q", capture, cleanup)
 	}
@@ -26,11 +28,15 @@ func TestCapture_CleanupKeepsWhatTheLastPrimaryKept(t *testing.T) {
 		last      objectsync.Capture
 		none, has objectsync.CleanupStep // where the new primary has none, or has one
 	}{
-		"it ran":           {last: told(cleanup), none: objectsync.CleanupAdd, has: objectsync.CleanupRuns},
-		"it was disabled":  {last: told(disabled), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
-		"there was none":   {last: told(), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
-		"it is not known":  {last: objectsync.Capture{}, none: objectsync.CleanupUnknown, has: objectsync.CleanupStays},
-		"another database": {last: told(ag.CaptureJob{Database: "crm", Kind: "cleanup"}), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"it ran":          {last: told(cleanup), none: objectsync.CleanupAdd, has: objectsync.CleanupRuns},
+		"it was disabled": {last: told(disabled), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"there was none":  {last: told(), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"it is not known": {last: objectsync.Capture{}, none: objectsync.CleanupUnknown, has: objectsync.CleanupStays},
+		"another database": {
+			last: told(ag.CaptureJob{Database: "crm", Kind: "cleanup"}),
+			none: objectsync.CleanupStays,
+			has:  objectsync.CleanupRests,
+		},
 	} {
 		none, _ := x.last.Cleanup("orders", false)
 		has, _ := x.last.Cleanup("orders", true)

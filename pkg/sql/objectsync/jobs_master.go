@@ -11,8 +11,8 @@ import (
 // mostUsed bounds what a primary tells of its master.
 const mostUsed = 100
 
-// Used gives those of the objects in master (schema.name) whose name is in a step of a job: maintenance solutions are installed
-// there, and each server needs its own.
+// Used gives those of the objects in master (schema.name) whose name is in a step of a job: maintenance solutions are
+// installed there, and each server needs its own.
 func Used(jobs []ag.Job, master []string) []string {
 	if len(master) == 0 {
 		return nil
@@ -20,7 +20,9 @@ func Used(jobs []ag.Job, master []string) []string {
 	words := map[string]bool{}
 	for _, j := range jobs {
 		for _, s := range j.Steps {
-			for word := range strings.FieldsFuncSeq(strings.ToLower(s.Command), func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+			for word := range strings.FieldsFuncSeq(strings.ToLower(s.Command), func(r rune) bool {
+				return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+			}) {
 				words[word] = true
 			}
 		}

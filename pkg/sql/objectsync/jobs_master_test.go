@@ -10,7 +10,10 @@ import (
 
 func TestUsed_OnlyWhatJobsNameInMasterIsMissed(t *testing.T) {
 	t.Parallel()
-	jobs := []ag.Job{job("backup", "EXECUTE [dbo].[databasebackup] @Databases = 'USER_DATABASES', @LogToTable = 'Y'", true), job("old", "SELECT * FROM sp_Blitz2", true)}
+	jobs := []ag.Job{
+		job("backup", "EXECUTE [dbo].[databasebackup] @Databases = 'USER_DATABASES', @LogToTable = 'Y'", true),
+		job("old", "SELECT * FROM sp_Blitz2", true),
+	}
 	used := objectsync.Used(jobs, []string{"dbo.CommandLog", "dbo.DatabaseBackup", "dbo.sp_Blitz"})
 	if !slices.Equal(used, []string{"dbo.DatabaseBackup"}) {
 		t.Errorf("jobs use %q", used)

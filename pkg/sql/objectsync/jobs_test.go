@@ -16,9 +16,21 @@ func job(name, command string, enabled bool) ag.Job {
 
 func TestJobs_Plan(t *testing.T) {
 	t.Parallel()
-	source := objectsync.Named[ag.Job]{Complete: true, Objects: []ag.Job{job("nightly", "a", true), job("hourly", "b", true), job("weekly", "c", false)}, Dropped: []objectsync.Ref{{Name: "old", Role: "old"}}}
-	here := []ag.Job{job("Nightly", "a", false), job("hourly", "other", false), job("own", "x", true), job("old", "y", false)}
-	begun := objectsync.Record{Begun: true, Known: []objectsync.Ref{{Name: "hourly", Role: "hourly"}, {Name: "old", Role: "old"}}}
+	source := objectsync.Named[ag.Job]{
+		Complete: true,
+		Objects:  []ag.Job{job("nightly", "a", true), job("hourly", "b", true), job("weekly", "c", false)},
+		Dropped:  []objectsync.Ref{{Name: "old", Role: "old"}},
+	}
+	here := []ag.Job{
+		job("Nightly", "a", false),
+		job("hourly", "other", false),
+		job("own", "x", true),
+		job("old", "y", false),
+	}
+	begun := objectsync.Record{
+		Begun: true,
+		Known: []objectsync.Ref{{Name: "hourly", Role: "hourly"}, {Name: "old", Role: "old"}},
+	}
 	incomplete := source
 	incomplete.Complete = false
 	for name, x := range map[string]struct {
@@ -27,11 +39,36 @@ func TestJobs_Plan(t *testing.T) {
 		mode   objectsync.Mode
 		want   []string
 	}{
-		"only shown":                    {source: source, record: begun, mode: objectsync.Report, want: []string{"hourly has other steps", "weekly is missing", "own is only here", "old is only here"}},
-		"the first comparison":          {source: source, record: objectsync.Record{}, mode: objectsync.Sync, want: []string{"create weekly", "hourly has other steps", "own is only here", "old is only here"}},
-		"to be overwritten":             {source: source, record: objectsync.Record{}, mode: objectsync.Overwrite, want: []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
-		"followed":                      {source: source, record: begun, mode: objectsync.Sync, want: []string{"change hourly", "create weekly", "drop old", "own is only here"}},
-		"the primary may lack what was": {source: incomplete, record: begun, mode: objectsync.Sync, want: []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
+		"only shown": {
+			source: source,
+			record: begun,
+			mode:   objectsync.Report,
+			want:   []string{"hourly has other steps", "weekly is missing", "own is only here", "old is only here"},
+		},
+		"the first comparison": {
+			source: source,
+			record: objectsync.Record{},
+			mode:   objectsync.Sync,
+			want:   []string{"create weekly", "hourly has other steps", "own is only here", "old is only here"},
+		},
+		"to be overwritten": {
+			source: source,
+			record: objectsync.Record{},
+			mode:   objectsync.Overwrite,
+			want:   []string{"change hourly", "create weekly", "own is only here", "old is only here"},
+		},
+		"followed": {
+			source: source,
+			record: begun,
+			mode:   objectsync.Sync,
+			want:   []string{"change hourly", "create weekly", "drop old", "own is only here"},
+		},
+		"the primary may lack what was": {
+			source: incomplete,
+			record: begun,
+			mode:   objectsync.Sync,
+			want:   []string{"change hourly", "create weekly", "own is only here", "old is only here"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -60,7 +97,10 @@ func TestJobs_Plan(t *testing.T) {
 // Two servers take turns. Each time, what a person has enabled or disabled on the primary is so on the next one.
 func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 	t.Parallel()
-	servers := [][]ag.Job{{job("nightly", "a", true), job("paused", "b", false)}, {job("nightly", "a", false), job("paused", "b", false), job("own", "c", true)}}
+	servers := [][]ag.Job{
+		{job("nightly", "a", true), job("paused", "b", false)},
+		{job("nightly", "a", false), job("paused", "b", false), job("own", "c", true)},
+	}
 	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "paused", Role: "paused"}}
 	records := []objectsync.Record{{Begun: true, Known: known}, {Begun: true, Known: known}}
 	set := func(i int, names []string, enabled bool) {
@@ -112,7 +152,11 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 func TestDue_AJobThatWaitsIsNotDisabled(t *testing.T) {
 	t.Parallel()
 	here := []ag.Job{job("nightly", "a", false), job("hourly", "b", true), job("paused", "c", false)}
-	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "hourly", Role: "hourly"}, {Name: "paused", Role: "paused"}}
+	known := []objectsync.Ref{
+		{Name: "nightly", Role: "nightly"},
+		{Name: "hourly", Role: "hourly"},
+		{Name: "paused", Role: "paused"},
+	}
 	primary := objectsync.Due(here, objectsync.Record{Waiting: []string{"nightly"}})
 	next, _ := objectsync.Rest(here, objectsync.Record{Known: known, Waiting: []string{"nightly", "hourly"}}, primary)
 	if !slices.Equal(next.Waiting, []string{"nightly", "hourly"}) {

@@ -9,15 +9,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// People who had a group before it copied logins have created them on each server: one password has another hash on each.
+// People who had a group before it copied logins have created them on each server: one password has
+// another hash on each.
 func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	t.Parallel()
 	web := login("web", "A1")
 	app := login("app", "B2")
-	here := objectsync.Server{Logins: []ag.Login{login("web", "A1", password("their own")), login("app", "B2", password("their own"))}, Databases: []string{"master"}}
+	here := objectsync.Server{
+		Logins:    []ag.Login{login("web", "A1", password("their own")), login("app", "B2", password("their own"))},
+		Databases: []string{"master"},
+	}
 	var primary, secondary objectsync.Record
 	compare := func(epoch int64, now ...ag.Login) []string {
-		r := objectsync.Plan(objectsync.List{Epoch: epoch, Complete: true, Logins: now, Left: primary.Left, Changed: primary.Changed}, here, secondary, objectsync.Sync)
+		r := objectsync.Plan(objectsync.List{
+			Epoch:    epoch,
+			Complete: true,
+			Logins:   now,
+			Left:     primary.Left,
+			Changed:  primary.Changed,
+		}, here, secondary, objectsync.Sync)
 		secondary = r.Record
 		return told(r)
 	}
@@ -27,13 +37,21 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 		t.Fatal(d)
 	}
 	changed := login("web", "A1", password("new"))
-	primary, _ = primary.Watch(objectsync.Watched{Before: []ag.Login{web, app}, Now: []ag.Login{changed, app}, Epoch: 1, Proven: true})
+	primary, _ = primary.Watch(objectsync.Watched{
+		Before: []ag.Login{web, app},
+		Now:    []ag.Login{changed, app},
+		Epoch:  1,
+		Proven: true,
+	})
 	follows := []string{"alter web", "app differs in password"}
 	if d := cmp.Diff(follows, compare(1, changed, app)); d != "" {
 		t.Errorf("the new password of web would be unknown after a failover: %s", d)
 	}
 	// The next primary knows it too, so that a replica that was away gets it from there.
-	primary, secondary = secondary, objectsync.Record{Begun: true, Left: []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}}}
+	primary, secondary = secondary, objectsync.Record{
+		Begun: true,
+		Left:  []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
+	}
 	primary, _ = primary.Watch(objectsync.Watched{FirstSinceStart: true, Now: []ag.Login{changed, app}, Epoch: 2})
 	if d := cmp.Diff(follows, compare(2, changed, app)); d != "" {
 		t.Error(d)
@@ -45,13 +63,22 @@ func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	was := job("nightly", "a", true)
 	now := job("nightly", "b", true)
 	here := []ag.Job{job("nightly", "old", true)}
-	primary, _ := objectsync.Jobs.Watch(objectsync.Record{}, objectsync.Watched{FirstSinceStart: true, Epoch: 1}, nil, []ag.Job{was})
-	changes, differences, secondary := objectsync.Jobs.Plan(objectsync.Jobs.Tell(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync)
+	primary, _ := objectsync.Jobs.Watch(objectsync.Record{}, objectsync.Watched{
+		FirstSinceStart: true,
+		Epoch:           1,
+	}, nil, []ag.Job{was})
+	changes, differences, secondary := objectsync.Jobs.Plan(
+		objectsync.Jobs.Tell(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync,
+	)
 	if len(changes) != 0 || len(differences) != 1 {
 		t.Fatalf("at first: %d changes, %v", len(changes), differences)
 	}
-	primary, _ = objectsync.Jobs.Watch(primary, objectsync.Watched{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now})
-	changes, differences, secondary = objectsync.Jobs.Plan(objectsync.Jobs.Tell(primary, []ag.Job{now}), 1, here, secondary, objectsync.Sync)
+	primary, _ = objectsync.Jobs.Watch(
+		primary, objectsync.Watched{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now},
+	)
+	changes, differences, secondary = objectsync.Jobs.Plan(
+		objectsync.Jobs.Tell(primary, []ag.Job{now}), 1, here, secondary, objectsync.Sync,
+	)
 	if len(changes) != 1 || len(differences) != 0 {
 		t.Errorf("after a change on the primary: %d changes, %v", len(changes), differences)
 	}
@@ -64,7 +91,10 @@ func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 func TestLogins_ThatWereOnlyShownStayWhenCopyingBegins(t *testing.T) {
 	t.Parallel()
 	source := objectsync.List{Epoch: 1, Complete: true, Logins: []ag.Login{login("web", "A1"), login("app", "B2")}}
-	here := objectsync.Server{Logins: []ag.Login{login("web", "A1", password("their own")), login("app", "C3")}, Databases: []string{"master"}}
+	here := objectsync.Server{
+		Logins:    []ag.Login{login("web", "A1", password("their own")), login("app", "C3")},
+		Databases: []string{"master"},
+	}
 	shown := objectsync.Plan(source, here, objectsync.Record{}, objectsync.Report)
 	want := told(objectsync.Plan(source, here, objectsync.Record{}, objectsync.Sync))
 	if d := cmp.Diff(want, told(objectsync.Plan(source, here, shown.Record, objectsync.Sync))); d != "" {

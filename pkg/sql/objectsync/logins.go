@@ -135,7 +135,13 @@ func (r Record) Watch(w Watched) (next Record, held []string) {
 	return next, held
 }
 
-func watch[T any](r Record, w Watched, then, present []T, ref func(T, int64) Ref, equal func(a, b T) bool) (next Record, held []string) {
+func watch[T any](
+	r Record,
+	w Watched,
+	then, present []T,
+	ref func(T, int64) Ref,
+	equal func(a, b T) bool,
+) (next Record, held []string) {
 	next = r
 	now := byRef(present, ref)
 	before := byRef(then, ref)

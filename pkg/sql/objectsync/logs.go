@@ -3,8 +3,8 @@ package objectsync
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 const (
-	// muchLog is the percentage of the volume from which a log without a backup is named. Between backups each log waits for
-	// the next one.
+	// muchLog is the percentage of the volume from which a log without a backup is named. Between backups each log
+	// waits for the next one.
 	muchLog = 10
 	// logStep: percentages are rounded, so that a log that grows does not change the status all the time.
 	logStep = 10

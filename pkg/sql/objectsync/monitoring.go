@@ -9,11 +9,13 @@ import (
 // monitoringRights lacks CONNECT ANY DATABASE, which would open whatever a database grants to its role public.
 var monitoringRights = []string{"CONNECT SQL", "VIEW ANY DEFINITION", "VIEW SERVER STATE"}
 
-// Monitoring returns what the login for monitoring tools becomes: it has exactly its rights on the server, or none if it is to be
-// deleted. What a person has denied stays so, and denied lists those of its rights.
+// Monitoring returns what the login for monitoring tools becomes: it has exactly its rights on the server, or none if
+// it is to be deleted. What a person has denied stays so, and denied lists those of its rights.
 func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) {
 	want, want.Roles = have, nil
-	want.Permissions = slices.DeleteFunc(slices.Clone(have.Permissions), func(p ag.ServerPermission) bool { return p.State != "DENY" })
+	want.Permissions = slices.DeleteFunc(slices.Clone(have.Permissions), func(p ag.ServerPermission) bool {
+		return p.State != "DENY"
+	})
 	if t.Delete {
 		return want, nil
 	}

@@ -71,7 +71,13 @@ func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next R
 type Change[T any] struct{ Old, New *T }
 
 // Plan makes what is here like what the primary has. Differences are for people.
-func (s Sort[T]) Plan(source Named[T], epoch int64, here []T, r Record, mode Mode) (changes []Change[T], differences []ag.LoginDifference, next Record) {
+func (s Sort[T]) Plan(
+	source Named[T],
+	epoch int64,
+	here []T,
+	r Record,
+	mode Mode,
+) (changes []Change[T], differences []ag.LoginDifference, next Record) {
 	have := byRef(here, s.ref)
 	wanted := byRef(source.Objects, s.ref)
 	left := ids(slices.Concat(r.Left, source.Left))
@@ -95,7 +101,9 @@ func (s Sort[T]) Plan(source Named[T], epoch int64, here []T, r Record, mode Mod
 			what = s.Differences(old, want)
 		}
 		switch {
-		case ok && len(what) > 0 && (mode == Report || (mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()]))):
+		case ok &&
+			len(what) > 0 &&
+			(mode == Report || (mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()]))):
 			next.Left = append(next.Left, one)
 			differs(one.Name, "has other "+strings.Join(what, ", "))
 			continue

@@ -99,7 +99,15 @@ type Result struct {
 
 // Plan makes the logins of a server like those of the primary.
 func Plan(source List, here Server, r Record, mode Mode) Result {
-	p := planner{source: source, here: here, old: r, mode: mode, names: map[string]ag.Login{}, local: byID(here.Logins), wanted: byID(source.Logins)}
+	p := planner{
+		source: source,
+		here:   here,
+		old:    r,
+		mode:   mode,
+		names:  map[string]ag.Login{},
+		local:  byID(here.Logins),
+		wanted: byID(source.Logins),
+	}
 	for _, l := range here.Logins {
 		p.names[here.fold(l.Name)] = l
 	}
@@ -107,7 +115,10 @@ func Plan(source List, here Server, r Record, mode Mode) Result {
 	logins := slices.Clone(source.Logins)
 	// Roles first: others become their members.
 	slices.SortStableFunc(logins, func(a, b ag.Login) int {
-		return cmp.Or(-cmp.Compare(boolean(a.Kind == ag.LoginRole), boolean(b.Kind == ag.LoginRole)), strings.Compare(a.Name, b.Name))
+		return cmp.Or(
+			-cmp.Compare(boolean(a.Kind == ag.LoginRole), boolean(b.Kind == ag.LoginRole)),
+			strings.Compare(a.Name, b.Name),
+		)
 	})
 	for _, l := range logins {
 		p.plan(l)
@@ -153,7 +164,9 @@ func (p *planner) leave(l ag.Login) bool {
 	if p.mode == Report {
 		return true
 	}
-	if p.mode == Sync && !has(p.source.Changed, idOf(l)) && (!p.old.Begun || has(p.old.Left, idOf(l)) || has(p.source.Left, idOf(l))) {
+	if p.mode == Sync &&
+		!has(p.source.Changed, idOf(l)) &&
+		(!p.old.Begun || has(p.old.Left, idOf(l)) || has(p.source.Left, idOf(l))) {
 		p.left = append(p.left, newRef(l, 0))
 		return true
 	}
@@ -215,7 +228,12 @@ func (p *planner) aside(other, want ag.Login) {
 	dropped := known && p.source.Complete && has(p.source.Dropped, id)
 	// One that came from a primary may be what a restored master has forgotten.
 	less := !known && subset(other.Roles, want.Roles) && subset(other.Permissions, want.Permissions)
-	p.out.Actions = append(p.out.Actions, Action{Do: Aside, Local: other, MayDrop: !stays && (dropped || less), Disable: !stays})
+	p.out.Actions = append(p.out.Actions, Action{
+		Do:      Aside,
+		Local:   other,
+		MayDrop: !stays && (dropped || less),
+		Disable: !stays,
+	})
 }
 
 func subset[T comparable](a, b []T) bool {
@@ -229,7 +247,11 @@ const OnlyHere = "is only here"
 // came from a primary: absence deletes nothing.
 func (p *planner) surplus(l ag.Login) {
 	id := idOf(l)
-	if p.mode != Report && p.source.Complete && l.SID != ag.SIDOfSA && has(p.source.Dropped, id) && has(p.old.Known, id) {
+	if p.mode != Report &&
+		p.source.Complete &&
+		l.SID != ag.SIDOfSA &&
+		has(p.source.Dropped, id) &&
+		has(p.old.Known, id) {
 		p.out.Actions = append(p.out.Actions, Action{Do: Drop, Local: l})
 		return
 	}

@@ -13,7 +13,14 @@ import (
 )
 
 func login(name, sid string, change ...func(*ag.Login)) ag.Login {
-	l := ag.Login{Name: name, SID: sid, Kind: ag.LoginSQL, Hash: ag.PasswordHash("hash"), Database: "master", Language: "us_english"}
+	l := ag.Login{
+		Name:     name,
+		SID:      sid,
+		Kind:     ag.LoginSQL,
+		Hash:     ag.PasswordHash("hash"),
+		Database: "master",
+		Language: "us_english",
+	}
 	for _, f := range change {
 		f(&l)
 	}
@@ -45,29 +52,111 @@ func TestPlan(t *testing.T) {
 		mode   objectsync.Mode
 		want   []string
 	}{
-		"equal":                                {source: source(web), here: []ag.Login{web}, record: begun},
-		"missing":                              {source: source(web), record: begun, want: []string{"create web"}},
-		"missing, at the first look":           {source: source(web), want: []string{"create web"}},
-		"missing, only shown":                  {source: source(web), record: begun, mode: objectsync.Report, want: []string{"web is missing"}},
-		"another password":                     {source: source(web), here: []ag.Login{login("web", "A1", password("old"))}, record: begun, want: []string{"alter web"}},
-		"another password, before a record":    {source: source(web), here: []ag.Login{login("web", "A1", password("old"))}, want: []string{"web differs in password"}},
-		"the same, to be overwritten":          {source: source(web), here: []ag.Login{login("web", "A1", password("old"))}, mode: objectsync.Overwrite, want: []string{"alter web"}},
-		"renamed":                              {source: source(web), here: []ag.Login{login("app", "A1")}, record: begun, want: []string{"alter web"}},
-		"capitals":                             {source: source(web), here: []ag.Login{login("WEB", "A1")}, record: begun, want: []string{"alter web"}},
-		"another SID and no more rights":       {source: source(web), here: []ag.Login{login("web", "B2")}, record: begun, want: []string{"aside web, drop", "create web"}},
-		"another SID and more rights":          {source: source(web), here: []ag.Login{login("web", "B2", inRoles("sysadmin"))}, record: begun, want: []string{"aside web, disable", "create web"}},
-		"another SID, before a record":         {source: source(web), here: []ag.Login{login("web", "B2")}, want: []string{"web has another SID, so that databases do not know it", "web is only here"}},
-		"two that have swapped their names":    {source: source(web, login("app", "B2")), here: []ag.Login{login("app", "A1"), login("web", "B2")}, record: begun, want: []string{"aside app", "alter app", "aside web", "alter web"}},
-		"dropped by a person":                  {source: dropped, here: []ag.Login{web}, record: begun, want: []string{"drop web"}},
-		"dropped, and not from the group":      {source: dropped, here: []ag.Login{web}, record: objectsync.Record{Begun: true}, want: []string{"web is only here"}},
-		"dropped, but the primary may lack it": {source: incomplete, here: []ag.Login{web}, record: begun, want: []string{"web is only here"}},
-		"absence deletes nothing":              {source: source(), here: []ag.Login{web}, record: begun, want: []string{"web is only here"}},
-		"a database that is not here yet":      {source: source(login("web", "A1", func(l *ag.Login) { l.Database = "orders" })), here: []ag.Login{web}, record: begun},
-		"a role before its members":            {source: source(login("a", "A2", inRoles("team")), ag.Login{Name: "team", SID: "77", Kind: ag.LoginRole}), record: begun, want: []string{"create team", "create a"}},
-		"a role with another number":           {source: source(ag.Login{Name: "team", SID: "77", Kind: ag.LoginRole}), here: []ag.Login{{Name: "team", SID: "78", Kind: ag.LoginRole}}, record: begun},
+		"equal":                      {source: source(web), here: []ag.Login{web}, record: begun},
+		"missing":                    {source: source(web), record: begun, want: []string{"create web"}},
+		"missing, at the first look": {source: source(web), want: []string{"create web"}},
+		"missing, only shown": {
+			source: source(web),
+			record: begun,
+			mode:   objectsync.Report,
+			want:   []string{"web is missing"},
+		},
+		"another password": {
+			source: source(web),
+			here:   []ag.Login{login("web", "A1", password("old"))},
+			record: begun,
+			want:   []string{"alter web"},
+		},
+		"another password, before a record": {
+			source: source(web),
+			here:   []ag.Login{login("web", "A1", password("old"))},
+			want:   []string{"web differs in password"},
+		},
+		"the same, to be overwritten": {
+			source: source(web),
+			here:   []ag.Login{login("web", "A1", password("old"))},
+			mode:   objectsync.Overwrite,
+			want:   []string{"alter web"},
+		},
+		"renamed": {
+			source: source(web),
+			here:   []ag.Login{login("app", "A1")},
+			record: begun,
+			want:   []string{"alter web"},
+		},
+		"capitals": {
+			source: source(web),
+			here:   []ag.Login{login("WEB", "A1")},
+			record: begun,
+			want:   []string{"alter web"},
+		},
+		"another SID and no more rights": {
+			source: source(web),
+			here:   []ag.Login{login("web", "B2")},
+			record: begun,
+			want:   []string{"aside web, drop", "create web"},
+		},
+		"another SID and more rights": {
+			source: source(web),
+			here:   []ag.Login{login("web", "B2", inRoles("sysadmin"))},
+			record: begun,
+			want:   []string{"aside web, disable", "create web"},
+		},
+		"another SID, before a record": {
+			source: source(web),
+			here:   []ag.Login{login("web", "B2")},
+			want:   []string{"web has another SID, so that databases do not know it", "web is only here"},
+		},
+		"two that have swapped their names": {
+			source: source(web, login("app", "B2")),
+			here:   []ag.Login{login("app", "A1"), login("web", "B2")},
+			record: begun,
+			want:   []string{"aside app", "alter app", "aside web", "alter web"},
+		},
+		"dropped by a person": {
+			source: dropped,
+			here:   []ag.Login{web},
+			record: begun,
+			want:   []string{"drop web"},
+		},
+		"dropped, and not from the group": {
+			source: dropped,
+			here:   []ag.Login{web},
+			record: objectsync.Record{Begun: true},
+			want:   []string{"web is only here"},
+		},
+		"dropped, but the primary may lack it": {
+			source: incomplete,
+			here:   []ag.Login{web},
+			record: begun,
+			want:   []string{"web is only here"},
+		},
+		"absence deletes nothing": {
+			source: source(),
+			here:   []ag.Login{web},
+			record: begun,
+			want:   []string{"web is only here"},
+		},
+		"a database that is not here yet": {
+			source: source(login("web", "A1", func(l *ag.Login) { l.Database = "orders" })),
+			here:   []ag.Login{web},
+			record: begun,
+		},
+		"a role before its members": {
+			source: source(login("a", "A2", inRoles("team")), ag.Login{Name: "team", SID: "77", Kind: ag.LoginRole}),
+			record: begun,
+			want:   []string{"create team", "create a"},
+		},
+		"a role with another number": {
+			source: source(ag.Login{Name: "team", SID: "77", Kind: ag.LoginRole}),
+			here:   []ag.Login{{Name: "team", SID: "78", Kind: ag.LoginRole}},
+			record: begun,
+		},
 		"sa renamed, disabled, and its rights": {
-			source: source(login("boss", "01", inRoles("sysadmin"), func(l *ag.Login) { l.Disabled = true })), here: []ag.Login{login("sa", "01")}, record: begun,
-			want: []string{"alter boss"},
+			source: source(login("boss", "01", inRoles("sysadmin"), func(l *ag.Login) { l.Disabled = true })),
+			here:   []ag.Login{login("sa", "01")},
+			record: begun,
+			want:   []string{"alter boss"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -75,7 +164,10 @@ func TestPlan(t *testing.T) {
 			if x.mode == "" {
 				x.mode = objectsync.Sync
 			}
-			r := objectsync.Plan(x.source, objectsync.Server{Logins: x.here, Databases: []string{"master"}}, x.record, x.mode)
+			r := objectsync.Plan(x.source, objectsync.Server{
+				Logins:    x.here,
+				Databases: []string{"master"},
+			}, x.record, x.mode)
 			if d := cmp.Diff(x.want, told(r)); d != "" {
 				t.Error(d)
 			}
@@ -105,9 +197,17 @@ func told(r objectsync.Result) []string {
 
 func TestPlan_TellsWhatTheLastPrimaryHasChangedTooLate(t *testing.T) {
 	t.Parallel()
-	r := objectsync.Record{Begun: true, Complete: true, Epoch: 3, Unsent: []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}}}
+	r := objectsync.Record{
+		Begun:    true,
+		Complete: true,
+		Epoch:    3,
+		Unsent:   []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
+	}
 	source := objectsync.List{Epoch: 4, Complete: true, Logins: []ag.Login{login("web", "A1"), login("app", "B2")}}
-	out := objectsync.Plan(source, objectsync.Server{Logins: []ag.Login{login("web", "A1", password("newer")), login("app", "B2")}, Databases: []string{"master"}}, r, objectsync.Sync)
+	out := objectsync.Plan(source, objectsync.Server{
+		Logins:    []ag.Login{login("web", "A1", password("newer")), login("app", "B2")},
+		Databases: []string{"master"},
+	}, r, objectsync.Sync)
 	if !slices.Equal(out.Lost, []string{"web"}) || len(out.Record.Unsent) != 0 {
 		t.Errorf("lost %q, and still unsent %v", out.Lost, out.Record.Unsent)
 	}
@@ -126,10 +226,30 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 		dropped, held int
 		complete      bool
 	}{
-		"some":                  {w: objectsync.Watched{Before: many, Now: many[12:], Proven: true}, dropped: 12, held: 0, complete: true},
-		"too many":              {w: objectsync.Watched{Before: many, Now: many[13:], Proven: true}, dropped: 0, held: 13, complete: true},
-		"without proof":         {w: objectsync.Watched{Before: many, Now: many[1:]}, dropped: 0, held: 1, complete: true},
-		"missing after a start": {w: objectsync.Watched{FirstSinceStart: true, Now: many[1:], Proven: true}, dropped: 0, held: 0, complete: false},
+		"some": {
+			w:        objectsync.Watched{Before: many, Now: many[12:], Proven: true},
+			dropped:  12,
+			held:     0,
+			complete: true,
+		},
+		"too many": {
+			w:        objectsync.Watched{Before: many, Now: many[13:], Proven: true},
+			dropped:  0,
+			held:     13,
+			complete: true,
+		},
+		"without proof": {
+			w:        objectsync.Watched{Before: many, Now: many[1:]},
+			dropped:  0,
+			held:     1,
+			complete: true,
+		},
+		"missing after a start": {
+			w:        objectsync.Watched{FirstSinceStart: true, Now: many[1:], Proven: true},
+			dropped:  0,
+			held:     0,
+			complete: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -146,7 +266,9 @@ func TestHash_IsNotPrinted(t *testing.T) {
 	t.Parallel()
 	l := login("web", "A1", password("hidden"))
 	a := objectsync.Action{Do: objectsync.Create, Login: l}
-	if text := fmt.Sprintf("%v %+v %s %x %v", l, a, l.Hash, l.Hash, []ag.Login{l}); strings.Contains(text, "hidden") || strings.Contains(text, "104 105") || strings.Contains(text, "6869") {
+	if text := fmt.Sprintf("%v %+v %s %x %v", l, a, l.Hash, l.Hash, []ag.Login{l}); strings.Contains(text, "hidden") ||
+		strings.Contains(text, "104 105") ||
+		strings.Contains(text, "6869") {
 		t.Error(text)
 	}
 }

@@ -50,7 +50,12 @@ func (g *agents) tell(i int) objectsync.Named[ag.Job] {
 
 func (g *agents) watch() {
 	p := g.servers[g.primary]
-	p.record, _ = objectsync.Jobs.Watch(p.record, objectsync.Watched{FirstSinceStart: p.fresh, Epoch: g.epoch, At: g.at, Proven: true}, p.before, p.jobs)
+	p.record, _ = objectsync.Jobs.Watch(p.record, objectsync.Watched{
+		FirstSinceStart: p.fresh,
+		Epoch:           g.epoch,
+		At:              g.at,
+		Proven:          true,
+	}, p.before, p.jobs)
 	if !p.record.Complete {
 		var others []objectsync.Named[ag.Job]
 		silent := false
@@ -119,7 +124,9 @@ func (g *agents) act(t *rapid.T, n int) {
 	p := g.servers[g.primary]
 	other := rapid.IntRange(0, len(g.servers)-1).Draw(t, "server")
 	some := rapid.IntRange(0, 9).Draw(t, "job")
-	switch rapid.SampledFrom([]string{"create", "create", "change", "toggle", "drop", "round", "round", "failover", "partition", "back up", "restore"}).Draw(t, "what") {
+	switch rapid.SampledFrom([]string{
+		"create", "create", "change", "toggle", "drop", "round", "round", "failover", "partition", "back up", "restore",
+	}).Draw(t, "what") {
 	case "create":
 		p.jobs = append(p.jobs, job(fmt.Sprint("job ", n), "a", some%2 == 0))
 	case "change":
@@ -171,7 +178,12 @@ func (g *agents) act(t *rapid.T, n int) {
 func TestJobs_RunOnOneServerAndNoneDisappears(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		g := &agents{servers: []*agent{{fresh: true}, {fresh: true}, {fresh: true}}, epoch: 1, at: time.Unix(1e9, 0), safe: map[string]bool{}}
+		g := &agents{
+			servers: []*agent{{fresh: true}, {fresh: true}, {fresh: true}},
+			epoch:   1,
+			at:      time.Unix(1e9, 0),
+			safe:    map[string]bool{},
+		}
 		g.round()
 		for n := range rapid.IntRange(1, 40).Draw(t, "steps") {
 			g.act(t, n)

@@ -77,13 +77,27 @@ type group struct {
 
 func (g *group) answer(i int) objectsync.List {
 	s := g.servers[i]
-	return objectsync.List{Epoch: s.record.Epoch, Primary: i == g.primary, Complete: s.record.Complete, Logins: s.list(), Dropped: s.record.Dropped, Left: s.record.Left}
+	return objectsync.List{
+		Epoch:    s.record.Epoch,
+		Primary:  i == g.primary,
+		Complete: s.record.Complete,
+		Logins:   s.list(),
+		Dropped:  s.record.Dropped,
+		Left:     s.record.Left,
+	}
 }
 
 // watch is a round of the primary's manager.
 func (g *group) watch() {
 	p := g.servers[g.primary]
-	w := objectsync.Watched{Before: p.before, FirstSinceStart: p.fresh, Now: p.list(), Epoch: g.epoch, At: g.at, Proven: true}
+	w := objectsync.Watched{
+		Before:          p.before,
+		FirstSinceStart: p.fresh,
+		Now:             p.list(),
+		Epoch:           g.epoch,
+		At:              g.at,
+		Proven:          true,
+	}
 	p.record, _ = p.record.Watch(w)
 	p.before = w.Now
 	p.fresh = false
@@ -115,7 +129,10 @@ func (g *group) watch() {
 func (g *group) follow(i int, busy bool) objectsync.Result {
 	s := g.servers[i]
 	source := g.answer(g.primary)
-	r := objectsync.Plan(source, objectsync.Server{Logins: s.list(), Databases: []string{"master"}}, s.record, objectsync.Sync)
+	r := objectsync.Plan(source, objectsync.Server{
+		Logins:    s.list(),
+		Databases: []string{"master"},
+	}, s.record, objectsync.Sync)
 	s.record = r.Record
 	for _, a := range r.Actions {
 		s.carry(a, busy)
@@ -165,7 +182,10 @@ func (g *group) act() {
 		}
 	}
 	any := rapid.IntRange(0, len(g.servers)-1).Draw(t, "server")
-	switch what := rapid.SampledFrom([]string{"create", "create", "change", "rename", "drop", "by hand", "round", "round", "busy round", "failover", "back up", "restore", "blank", "partition", "partition"}).Draw(t, "what"); what {
+	switch what := rapid.SampledFrom([]string{
+		"create", "create", "change", "rename", "drop", "by hand", "round", "round", "busy round", "failover",
+		"back up", "restore", "blank", "partition", "partition",
+	}).Draw(t, "what"); what {
 	case "create":
 		create(p)
 	case "change":
@@ -252,7 +272,9 @@ func TestLogins_NoneDisappearsThatNobodyHasDropped(t *testing.T) {
 				t.Fatalf("server %d is never done: %q", i, told(r))
 			}
 			for _, l := range g.servers[i].list() {
-				named := slices.ContainsFunc(r.Differences, func(d ag.LoginDifference) bool { return d.Login == l.Name })
+				named := slices.ContainsFunc(r.Differences, func(d ag.LoginDifference) bool {
+					return d.Login == l.Name
+				})
 				if same := len(objectsync.Differences(l, p.logins[l.SID])) == 0; !same && !named {
 					t.Fatalf("server %d: %s differs, and nobody is told", i, l.Name)
 				}

@@ -58,8 +58,8 @@ func forget(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.Databas
 	return r
 }
 
-// Restored remembers a database that the operator has just restored. What was known under its name belongs to the past: the
-// new one was not taken out of the group by a person, and must not get the owner and the settings of the old one.
+// Restored remembers a database that the operator has just restored. What was known under its name belongs to the past:
+// the new one was not taken out of the group by a person, and must not get the owner and the settings of the old one.
 func Restored(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	r.Databases = slices.DeleteFunc(slices.Clone(r.Databases), func(d ag.RecordedDatabase) bool {
 		return d.Name == name || (d.Family == family && strings.EqualFold(d.Name, name))
@@ -76,8 +76,8 @@ func Leave(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	return r
 }
 
-// Delete remembers that the operator itself drops a database now. Its name is free again, also where a person has dropped
-// earlier ones of that name.
+// Delete remembers that the operator itself drops a database now. Its name is free again, also where a person has
+// dropped earlier ones of that name.
 func Delete(r ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
 	r.Databases = slices.Clone(r.Databases)
 	i := indexOf(r, name, family)
@@ -85,7 +85,9 @@ func Delete(r ag.DatabaseRecord, name, family string, now time.Time) ag.Database
 		return r
 	}
 	r.Databases[i].Deleted, r.Databases[i].DeletedAt = true, now.UTC()
-	r.Databases = slices.DeleteFunc(r.Databases, func(d ag.RecordedDatabase) bool { return d.Family != family && strings.EqualFold(d.Name, name) })
+	r.Databases = slices.DeleteFunc(r.Databases, func(d ag.RecordedDatabase) bool {
+		return d.Family != family && strings.EqualFold(d.Name, name)
+	})
 	return r
 }
 
@@ -101,15 +103,31 @@ type Restore struct {
 func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []string) (ag.DatabaseRecord, []Restore) {
 	var restore []Restore
 	for _, d := range seen {
-		if !d.Grouped || d.Family == "" || slices.ContainsFunc(busy, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
+		if !d.Grouped ||
+			d.Family == "" ||
+			slices.ContainsFunc(busy, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
 			continue
 		}
 		i := indexOf(r, d.Name, d.Family)
-		if i >= 0 && r.Databases[i].Epoch != 0 && r.Databases[i].Epoch != epoch && r.Databases[i].DatabaseSettings != d.DatabaseSettings {
-			restore = append(restore, Restore{Name: d.Name, Family: d.Family, Was: r.Databases[i].DatabaseSettings, Now: d.DatabaseSettings})
+		if i >= 0 &&
+			r.Databases[i].Epoch != 0 &&
+			r.Databases[i].Epoch != epoch &&
+			r.Databases[i].DatabaseSettings != d.DatabaseSettings {
+			restore = append(restore, Restore{
+				Name:   d.Name,
+				Family: d.Family,
+				Was:    r.Databases[i].DatabaseSettings,
+				Now:    d.DatabaseSettings,
+			})
 			continue
 		}
-		next := ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.DatabaseSettings}
+		next := ag.RecordedDatabase{
+			Name:             d.Name,
+			Family:           d.Family,
+			Joined:           true,
+			Epoch:            epoch,
+			DatabaseSettings: d.DatabaseSettings,
+		}
 		if i < 0 || r.Databases[i] != next {
 			r = Enter(r, next)
 		}
@@ -152,10 +170,12 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	return own
 }
 
-// indexOf finds a database by both: one that is restored under another name has the same family, and one that is created
-// under an old name another.
+// indexOf finds a database by both: one that is restored under another name has the same family, and one that is
+// created under an old name another.
 func indexOf(r ag.DatabaseRecord, name, family string) int {
-	return slices.IndexFunc(r.Databases, func(d ag.RecordedDatabase) bool { return d.Family == family && strings.EqualFold(d.Name, name) })
+	return slices.IndexFunc(r.Databases, func(d ag.RecordedDatabase) bool {
+		return d.Family == family && strings.EqualFold(d.Name, name)
+	})
 }
 
 // mostRemoved bounds the names that a manager tells in its status.

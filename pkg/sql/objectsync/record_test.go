@@ -22,7 +22,11 @@ var (
 func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 	t.Parallel()
 	r, restore := Look(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5,
-		[]ag.SeenDatabase{seen("Orders", "f1", true, ofAnn), seen("scratch", "f2", false, ofSA), seen("young", "f3", true, ofSA)}, []string{"YOUNG"})
+		[]ag.SeenDatabase{
+			seen("Orders", "f1", true, ofAnn),
+			seen("scratch", "f2", false, ofSA),
+			seen("young", "f3", true, ofSA),
+		}, []string{"YOUNG"})
 	if len(restore) > 0 || len(r.Databases) != 1 {
 		t.Fatalf("got %+v, restore %+v", r, restore)
 	}
@@ -30,13 +34,20 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 		name, family string
 		known        bool
 	}{
-		{name: "orders", family: "", known: true}, {name: "orders", family: "f1", known: true}, {name: "orders", family: "other", known: false}, {name: "scratch", family: "f2", known: false}, {name: "young", family: "", known: false},
+		{name: "orders", family: "", known: true},
+		{name: "orders", family: "f1", known: true},
+		{name: "orders", family: "other", known: false},
+		{name: "scratch", family: "f2", known: false},
+		{name: "young", family: "", known: false},
 	} {
 		if f := Lookup(r, x.name, x.family); f.Known != x.known || f.Joined != x.known || !f.Complete {
 			t.Errorf("%s %s: %+v", x.name, x.family, f)
 		}
 	}
-	if got := Removed(r, []ag.SeenDatabase{seen("Orders", "f1", false, ofAnn), seen("scratch", "f2", false, ofSA)}); !cmp.Equal(got, []string{"Orders"}) {
+	if got := Removed(r, []ag.SeenDatabase{
+		seen("Orders", "f1", false, ofAnn),
+		seen("scratch", "f2", false, ofSA),
+	}); !cmp.Equal(got, []string{"Orders"}) {
 		t.Errorf("removed: %q", got)
 	}
 	if f := Lookup(r, "orders", "other"); !f.Replaces {
@@ -45,7 +56,8 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 	if f := Lookup(Leave(r, "ORDERS", "f1"), "orders", ""); !f.Known || f.Joined {
 		t.Errorf("what the operator itself has taken out may not join again: %+v", f)
 	}
-	again := Enter(r, ag.RecordedDatabase{Name: "orders", Family: "f4"}) // a person has dropped the first one, and asked for another
+	// a person has dropped the first one, and asked for another
+	again := Enter(r, ag.RecordedDatabase{Name: "orders", Family: "f4"})
 	if f := Lookup(Delete(again, "orders", "f4", time.Unix(1, 0)), "orders", ""); f.Known {
 		t.Errorf("the name is not free once the operator has deleted the last one: %+v", f)
 	}
@@ -97,7 +109,8 @@ func TestRecord_ACopyUnderAnotherNameIsADatabaseOfItsOwn(t *testing.T) {
 	}
 	// A person takes orders out of the group, renames it and adds it again: no empty orders takes the old name.
 	renamed, _ := Look(r, 5, []ag.SeenDatabase{seen("sales", "f1", true, ofSA)}, nil)
-	if f := Lookup(renamed, "orders", ""); Declared(Wish{}, f) != StepDropped || !Lookup(renamed, "sales", "f1").Joined {
+	if f := Lookup(renamed, "orders", ""); Declared(Wish{}, f) != StepDropped ||
+		!Lookup(renamed, "sales", "f1").Joined {
 		t.Errorf("after the new name: %+v", renamed)
 	}
 }
@@ -116,11 +129,27 @@ func TestFollowAndMerge(t *testing.T) {
 		got, want ag.DatabaseRecord
 	}{
 		{name: "a complete one is taken over", got: Follow(own, primary), want: primary},
-		{name: "of another resource", got: Follow(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}), want: own},
+		{
+			name: "of another resource",
+			got:  Follow(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}),
+			want: own,
+		},
 		{name: "of an earlier primary", got: Follow(primary, own), want: primary},
-		{name: "one that is not complete adds", got: Follow(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
-			want: ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{newer, other}}},
-		{name: "merged", got: Merge(primary, own), want: ag.DatabaseRecord{AGUID: "u", Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{newer, other}}},
+		{
+			name: "one that is not complete adds",
+			got:  Follow(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
+			want: ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{newer, other}},
+		},
+		{
+			name: "merged",
+			got:  Merge(primary, own),
+			want: ag.DatabaseRecord{
+				AGUID:     "u",
+				Epoch:     5,
+				Complete:  true,
+				Databases: []ag.RecordedDatabase{newer, other},
+			},
+		},
 	} {
 		if diff := cmp.Diff(x.want, x.got); diff != "" {
 			t.Errorf("%s: %s", x.name, diff)

@@ -13,12 +13,16 @@ import (
 // restore databases before that.
 const settledAfter = 10
 
-// Undeclared lists the databases on the primary that are in no group, are not declared, are not to be ignored, and do not
-// belong to a restore. Declared names are spelled as the primary spells them.
+// Undeclared lists the databases on the primary that are in no group, are not declared, are not to be ignored, and do
+// not belong to a restore. Declared names are spelled as the primary spells them.
 func Undeclared(p ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 	var out []ag.UserDatabase
 	for _, d := range primary.Local.UserDatabases {
-		if !d.Grouped && !slices.Contains(p.Databases, d.Name) && !Ignored(p.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name) && !p.Containment().System(d.Name) {
+		if !d.Grouped &&
+			!slices.Contains(p.Databases, d.Name) &&
+			!Ignored(p.IgnoredDatabases, d.Name) &&
+			!primary.Manager.Restores.Has(d.Name) &&
+			!p.Containment().System(d.Name) {
 			out = append(out, d)
 		}
 	}
@@ -40,7 +44,11 @@ func NotJoined(seen []ag.SeenDatabase, ignored []string) int {
 func NotDeclared(p ag.Policy, primary *ag.Replica) []string {
 	var out []string
 	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped && !p.JoinUndeclared && !p.Containment().System(d.Name) && !HasObject(p, d.Name) && !slices.ContainsFunc(p.Databases, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
+		if d.Grouped &&
+			!p.JoinUndeclared &&
+			!p.Containment().System(d.Name) &&
+			!HasObject(p, d.Name) &&
+			!slices.ContainsFunc(p.Databases, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
 			out = append(out, d.Name)
 		}
 	}
@@ -71,5 +79,10 @@ func HasObject(p ag.Policy, name string) bool {
 
 // JoinsUndeclared tells whether a database that is not declared joins the group by itself.
 func JoinsUndeclared(p ag.Policy, d ag.UserDatabase) bool {
-	return p.JoinUndeclared && !HasObject(p, d.Name) && d.State == ag.DatabaseOnline && d.MultiUser && d.Full && d.AgeMinutes >= settledAfter
+	return p.JoinUndeclared &&
+		!HasObject(p, d.Name) &&
+		d.State == ag.DatabaseOnline &&
+		d.MultiUser &&
+		d.Full &&
+		d.AgeMinutes >= settledAfter
 }

@@ -32,8 +32,10 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 		t.Error("a settled database joins exactly when the group says so")
 	}
 	for name, change := range map[string]func(*ag.UserDatabase){
-		"restoring": func(d *ag.UserDatabase) { d.State = ag.DatabaseRestoring }, "single user": func(d *ag.UserDatabase) { d.MultiUser = false },
-		"simple": func(d *ag.UserDatabase) { d.Full = false }, "young": func(d *ag.UserDatabase) { d.AgeMinutes = 9 },
+		"restoring":   func(d *ag.UserDatabase) { d.State = ag.DatabaseRestoring },
+		"single user": func(d *ag.UserDatabase) { d.MultiUser = false },
+		"simple":      func(d *ag.UserDatabase) { d.Full = false },
+		"young":       func(d *ag.UserDatabase) { d.AgeMinutes = 9 },
 	} {
 		d := settled
 		change(&d)
@@ -45,7 +47,10 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 
 func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	t.Parallel()
-	p := LeaveToObjects(ag.Policy{Databases: []string{"Orders", "billing"}, JoinUndeclared: true}, []string{"orders", "crm"})
+	p := LeaveToObjects(ag.Policy{
+		Databases:      []string{"Orders", "billing"},
+		JoinUndeclared: true,
+	}, []string{"orders", "crm"})
 	if !slices.Equal(p.Databases, []string{"billing"}) {
 		t.Errorf("the short form still has %q", p.Databases)
 	}
@@ -71,7 +76,10 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 func TestUnsavedLogs_AreNamedOnceTheyFillMuchOfTheVolume(t *testing.T) {
 	t.Parallel()
 	got := UnsavedLogs([]string{"small", "large", "huge"}, []int64{9 << 30, 27 << 30, 500 << 30}, 100<<30)
-	if want := []ag.UnsavedLog{{Database: "large", Percent: 20}, {Database: "huge", Percent: 100}}; !slices.Equal(got, want) {
+	if want := []ag.UnsavedLog{
+		{Database: "large", Percent: 20},
+		{Database: "huge", Percent: 100},
+	}; !slices.Equal(got, want) {
 		t.Errorf("got %+v", got)
 	}
 }

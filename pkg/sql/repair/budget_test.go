@@ -10,7 +10,10 @@ import (
 
 func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 	t.Parallel()
-	for startedAgo, want := range map[time.Duration]string{time.Minute: "re-seat mssql-1\n", 2 * time.Hour: "AttemptsUsedUp"} {
+	for startedAgo, want := range map[time.Duration]string{
+		time.Minute:   "re-seat mssql-1\n",
+		2 * time.Hour: "AttemptsUsedUp",
+	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
 			r.Manager = ag.Manager{Reach: ag.ReachOK, StartedAgo: startedAgo}

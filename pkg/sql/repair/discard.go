@@ -11,7 +11,8 @@ import (
 // copy (FG 1.7): another one must be proven complete (I4).
 func (p *pass) notRejoined(r *Replica) string {
 	if !p.rejoinHelps(r) {
-		return fmt.Sprintf("the network between it and %s: port %s must be open both ways", p.Primary.Name, p.Policy.EndpointPort())
+		return fmt.Sprintf("the network between it and %s: port %s must be open both ways",
+			p.Primary.Name, p.Policy.EndpointPort())
 	}
 	return r.Needed
 }
@@ -37,7 +38,9 @@ func (p *pass) rejoinHelps(r *Replica) bool {
 // rejoining names another replica that was rejoined a moment ago and is not back: one at a time.
 func (p *pass) rejoining(but string) string {
 	for _, rec := range p.Recoveries {
-		if rec.Replica != but && (rec.Rung == ag.RungRejoin || rec.Rung == ag.RungReseed) && p.since(rec.LastAttemptAt) < rejoinPatience {
+		if rec.Replica != but &&
+			(rec.Rung == ag.RungRejoin || rec.Rung == ag.RungReseed) &&
+			p.since(rec.LastAttemptAt) < rejoinPatience {
 			return rec.Replica
 		}
 	}

@@ -11,7 +11,8 @@ import (
 func (p *pass) helpOne() {
 	for i := range p.Replicas {
 		if r := &p.Replicas[i]; p.seeded(r) {
-			p.find(r.Name, ag.SymptomSeeding, "a database is being seeded: its role and endpoint, and the primary's, are not touched")
+			p.find(r.Name, ag.SymptomSeeding,
+				"a database is being seeded: its role and endpoint, and the primary's, are not touched")
 			p.wait(10*time.Second, "the next check of the seeding of %s", r.Name)
 		}
 	}
@@ -30,15 +31,19 @@ func (p *pass) help(rec *ag.Recovery) bool {
 	}
 	if r.Foreign != "" {
 		// Whose copies these are is not known: they may be what a forced failover has lost.
-		return p.usedUp(rec, r.Foreign+": it is not helped before its own volume is back. If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(r.Name))
+		return p.usedUp(rec,
+			r.Foreign+": it is not helped before its own volume is back. "+
+				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(r.Name))
 	}
 	if rec.Symptom == ag.SymptomSuspended {
 		p.resume(r, rec)
 		return false
 	}
 	if r.Overwritten {
-		return p.usedUp(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s alone: following %s would undo it. "+
-			"To keep it, force %s to primary; when nothing on it is needed: %s", r.Name, p.Primary.Name, r.Name, p.Policy.Commands().Reinit(r.Name)))
+		return p.usedUp(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s "+
+			"alone: following %s would undo it. "+
+			"To keep it, force %s to primary; when nothing on it is needed: %s",
+			r.Name, p.Primary.Name, r.Name, p.Policy.Commands().Reinit(r.Name)))
 	}
 	if rec.Symptom == ag.SymptomRecovering || r.Reverting() {
 		p.awaitRecovery(r)
@@ -100,7 +105,8 @@ func (p *pass) help(rec *ag.Recovery) bool {
 	}
 	rec.Attempts = n + 1
 	if rec.Attempts > 1 {
-		p.event(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s", r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
+		p.event(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
+			r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
 	}
 	return true
 }
@@ -181,8 +187,10 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 
 // holdBack leaves a replica offline that might follow its rival. It keeps its place on the ladder.
 func (p *pass) holdBack(r *Replica, rec *ag.Recovery) bool {
-	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not follow %s instead. "+
-		"Check the network and DNS between %s and %s; recovery then continues automatically", p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
+	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not "+
+		"follow %s instead. "+
+		"Check the network and DNS between %s and %s; recovery then continues automatically",
+		p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 	return p.usedUp(rec, why)
 }

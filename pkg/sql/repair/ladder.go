@@ -71,13 +71,13 @@ func (p *pass) again(rec *ag.Recovery) (step, bool) {
 //     it may not believe in its own any more. It is rejoined at once, or not touched.
 //   - Ahead in the same promotion, or where numbers do not tell, and not to be rejoined: the usual
 //     ladder, which discards nothing before its last rungs.
-//   - Connected, and not synchronising after two rounds, or one while commits need it: neither the network nor a latched error
-//     keeps this copy back. Most likely the primary's log does not reach back to its end any more
-//     (Msg 1412, FG 4.9), which the views do not tell.
+//   - Connected, and not synchronising after two rounds, or one while commits need it: neither the network nor a
+//     latched error keeps this copy back. Most likely the primary's log does not reach back to its end any more (Msg
+//     1412, FG 4.9), which the views do not tell.
 //   - Connected, and a copy that had joined was dropped: the server seeds another one only after a rejoin.
 //   - Refused with Msg 41104 after one round, and the primary's endpoint has to stay: only the rejoin
-//     is left that ends this error (FG 4.7). If the replica may have commits that a forced failover lost, only a person can
-//     allow that, and is asked at once.
+//     is left that ends this error (FG 4.7). If the replica may have commits that a forced failover lost, only a person
+//     can allow that, and is asked at once.
 func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 	n := max(rec.Attempts, 0)
 	switch {
@@ -111,7 +111,9 @@ func CopyDropped(r *ag.Replica, database string) bool {
 		return false
 	}
 
-	listed := slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Name == database && d.Joined })
+	listed := slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
+		return d.Name == database && d.Joined
+	})
 	inGroup := slices.ContainsFunc(r.Local.Databases, func(d ag.Database) bool {
 		return d.Name == database && d.State != ag.DatabaseUnknown
 	})
@@ -143,7 +145,12 @@ func ladder() []step {
 	}
 	pause := bothFirst
 	for range bothRounds {
-		steps = append(steps, step{rung: ag.RungOffline, pause: settleTime}, step{rung: ag.RungBoth, pause: settleTime}, step{rung: ag.RungReseat, pause: pause})
+		steps = append(
+			steps,
+			step{rung: ag.RungOffline, pause: settleTime},
+			step{rung: ag.RungBoth, pause: settleTime},
+			step{rung: ag.RungReseat, pause: pause},
+		)
 		pause = min(2*pause, bothMost)
 	}
 	return append(steps,

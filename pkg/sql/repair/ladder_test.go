@@ -26,7 +26,10 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 	if got := rungs(ladder()); !slices.Equal(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
-	ahead := []ag.Rung{ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat}
+	ahead := []ag.Rung{
+		ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat,
+		ag.RungRejoin, ag.RungReseat,
+	}
 	if got := rungs(aheadLadder()); !slices.Equal(got, ahead) {
 		t.Errorf("of a replica that is ahead: got %v\nwant %v", got, ahead)
 	}
@@ -45,7 +48,13 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 		{name: "both are synchronized", k: 1, sick: true, other: true, want: false},
 		{name: "only the sick one is", k: 1, sick: true, other: false, want: false},
 		{name: "none is, and the databases are closed", k: 1, sick: false, other: false, want: true},
-		{name: "one of two that commits wait for is, and the databases are closed", k: 2, sick: false, other: true, want: true},
+		{
+			name:  "one of two that commits wait for is, and the databases are closed",
+			k:     2,
+			sick:  false,
+			other: true,
+			want:  true,
+		},
 		{name: "commits wait for none", k: 0, sick: true, other: true, want: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

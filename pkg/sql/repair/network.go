@@ -29,7 +29,9 @@ func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
 	}
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 	if p.since(rec.Since) >= networkPatience {
-		p.block(ag.ReasonAttemptsUsedUp, r.Name, "%s: it cannot connect to port %s of %s. Check the network and DNS between "+
-			"the two pods; recovery then continues automatically", symptomText(rec.Symptom), p.Policy.EndpointPort(), p.Primary.Name)
+		p.block(ag.ReasonAttemptsUsedUp, r.Name,
+			"%s: it cannot connect to port %s of %s. Check the network and DNS between "+
+				"the two pods; recovery then continues automatically",
+			symptomText(rec.Symptom), p.Policy.EndpointPort(), p.Primary.Name)
 	}
 }

@@ -25,8 +25,11 @@ func (p *pass) recovers(r *Replica) bool {
 // awaitRecovery asks for a person if a revert stands still.
 func (p *pass) awaitRecovery(r *Replica) {
 	if r.Reverting() && p.standsStill(r) {
-		p.block(ag.ReasonAttemptsUsedUp, r.Name, "a database is REVERTING, and no progress was seen for an hour. It is not interrupted, because that can damage the copy. "+
-			"Wait while the counter \"Log remaining for undo\" falls on %s; otherwise rebuild it: %s", r.Name, p.Policy.Commands().Reinit(r.Name))
+		p.block(ag.ReasonAttemptsUsedUp, r.Name,
+			"a database is REVERTING, and no progress was seen for an hour. It is not interrupted, "+
+				"because that can damage the copy. "+
+				"Wait while the counter \"Log remaining for undo\" falls on %s; otherwise rebuild it: %s",
+			r.Name, p.Policy.Commands().Reinit(r.Name))
 	}
 }
 
@@ -63,7 +66,9 @@ func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
 		r := &s.Replicas[i]
 		x := ag.RecoverySighting{Replica: r.Name, Copies: recovering(r), Seen: c.Ended}
 		for _, old := range w.Recoveries {
-			if old.Replica == x.Replica && old.Seen <= x.Seen && (old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !follows(r))) {
+			if old.Replica == x.Replica &&
+				old.Seen <= x.Seen &&
+				(old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !follows(r))) {
 				x = old
 			}
 		}

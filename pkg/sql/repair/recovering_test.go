@@ -46,7 +46,8 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 			snap.Replicas[0].Local.Role = ag.RoleResolving // by that step
 			at(recoveryPatience + formerPrimaryWait + time.Second)
 			snap.Replicas[0].Local.Role = ag.RoleSecondary
-			if got := text(at(recoveryPatience + formerPrimaryWait + endpointOneAfter)); got != "restart endpoints [mssql-1]\n" {
+			if got := text(at(recoveryPatience + formerPrimaryWait +
+				endpointOneAfter)); got != "restart endpoints [mssql-1]\n" {
 				t.Errorf("the step has not helped: %q", got)
 			}
 		})
@@ -77,13 +78,16 @@ func TestAReplicaThatRecoversWithoutThePrimaryIsHelped(t *testing.T) {
 	}
 }
 
-// threeHours returns all that is done and blocked in a pass every minute. each changes the second replica before a pass.
+// threeHours returns all that is done and blocked in a pass every minute. each changes the second replica
+// before a pass.
 func threeHours(g Group, each func(*ag.Replica)) (all string) {
 	for after := time.Duration(0); after < 3*time.Hour; after += time.Minute {
 		each(g.Replicas[1].Replica)
 		g.Now = now.Add(after)
 		g.Clock = ag.Clock{Began: after, Ended: after}
-		g.Recovering = Recovering(ag.Snapshot{Replicas: []ag.Replica{*g.Replicas[1].Replica}}, ag.Watch{Recoveries: g.Recovering}, g.Clock)
+		g.Recovering = Recovering(
+			ag.Snapshot{Replicas: []ag.Replica{*g.Replicas[1].Replica}}, ag.Watch{Recoveries: g.Recovering}, g.Clock,
+		)
 		p := Next(g)
 		g.Memory.Recoveries, all = p.Recoveries, all+text(p)
 	}
@@ -97,23 +101,35 @@ func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 		each func(*ag.Replica)
 		want string
 	}{
-		"reverting": {each: func(r *ag.Replica) {
-			r.Local.Databases[0].Sync = ag.SyncReverting
-			r.Manager.Backlog = advancing
-		}, want: ""},
-		"recovering": {each: func(r *ag.Replica) {
-			r.Local.Databases[0].State = ag.DatabaseRecovering
-			r.Manager.Backlog = advancing
-		}, want: ""},
-		"redo beside an older manager": {each: func(r *ag.Replica) {
-			r.Local.Databases[0].State = ag.DatabaseRecovering
-			r.Local.Databases[0].RedoQueueKB--
-		}, want: ""},
-		"a former primary rolls back": {each: func(r *ag.Replica) {
-			r.Local.Role = ag.RoleResolving
-			r.Remote.Connected = false
-			r.Manager.Backlog = advancing
-		}, want: "re-seat mssql-1\n"},
+		"reverting": {
+			each: func(r *ag.Replica) {
+				r.Local.Databases[0].Sync = ag.SyncReverting
+				r.Manager.Backlog = advancing
+			},
+			want: "",
+		},
+		"recovering": {
+			each: func(r *ag.Replica) {
+				r.Local.Databases[0].State = ag.DatabaseRecovering
+				r.Manager.Backlog = advancing
+			},
+			want: "",
+		},
+		"redo beside an older manager": {
+			each: func(r *ag.Replica) {
+				r.Local.Databases[0].State = ag.DatabaseRecovering
+				r.Local.Databases[0].RedoQueueKB--
+			},
+			want: "",
+		},
+		"a former primary rolls back": {
+			each: func(r *ag.Replica) {
+				r.Local.Role = ag.RoleResolving
+				r.Remote.Connected = false
+				r.Manager.Backlog = advancing
+			},
+			want: "re-seat mssql-1\n",
+		},
 	} {
 		g := group(func(r *Replica) {
 			r.Remote.Databases[0].Sync, r.Local.Databases[0].RedoQueueKB = ag.SyncNotSynchronizing, 1000
@@ -146,7 +162,8 @@ func TestTheRepairOfAnotherReplicaSparesARevert(t *testing.T) {
 	}
 }
 
-// No stream shows these: small databases arrive between two passes, and a large one catches up after its stream has ended.
+// No stream shows these: small databases arrive between two passes, and a large one catches up after its
+// stream has ended.
 func TestASeedingAdvancesWithoutAStream(t *testing.T) {
 	t.Parallel()
 	for name, step := range map[string]func(copies []ag.Database, i int){

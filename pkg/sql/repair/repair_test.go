@@ -16,10 +16,27 @@ func group(change func(*Replica)) Group {
 	g := Group{Now: now, Helping: true, Policy: ag.Policy{AllowReseed: true}}
 	for i := range 3 {
 		name := fmt.Sprintf("mssql-%d", i)
-		r := Replica{Synchronized: true, Replica: &ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Pod: ag.Pod{UID: "pod-" + name},
-			Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Sequence: 7, RequiredToCommit: 1, Databases: []ag.Database{{Name: "app", State: ag.DatabaseOnline}}}}}
+		r := Replica{
+			Synchronized: true,
+			Replica: &ag.Replica{
+				Name:    name,
+				Ordinal: i,
+				Mode:    ag.ModeSynchronous,
+				Pod:     ag.Pod{UID: "pod-" + name},
+				Local: ag.Local{
+					Reach:            ag.ReachOK,
+					Role:             ag.RoleSecondary,
+					Sequence:         7,
+					RequiredToCommit: 1,
+					Databases:        []ag.Database{{Name: "app", State: ag.DatabaseOnline}},
+				},
+			},
+		}
 		if i > 0 {
-			r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized, Joined: true}}}
+			r.Remote = &ag.Remote{
+				Connected: true,
+				Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized, Joined: true}},
+			}
 		}
 		g.Replicas = append(g.Replicas, r)
 	}
@@ -32,7 +49,17 @@ func group(change func(*Replica)) Group {
 // ill is the memory of a replica that has been ill for long, with so many steps behind it.
 func ill(s ag.Symptom, attempts, resumes int32) ag.Memory {
 	long := now.Add(-time.Hour)
-	return ag.Memory{Recoveries: []ag.Recovery{{Replica: "mssql-1", Symptom: s, Since: long, LastAttemptAt: long, Rung: ag.RungReseat, Attempts: attempts, Resumes: resumes}}}
+	return ag.Memory{
+		Recoveries: []ag.Recovery{{
+			Replica:       "mssql-1",
+			Symptom:       s,
+			Since:         long,
+			LastAttemptAt: long,
+			Rung:          ag.RungReseat,
+			Attempts:      attempts,
+			Resumes:       resumes,
+		}},
+	}
 }
 
 // text is what a plan does, and what it says that nobody but a person can do.
@@ -65,20 +92,63 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		with     string
 		reseedNo bool
 	}{
-		"rejoin": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep, 0), fact: func(r *Replica) { r.Needed = "it is needed" },
-			without: "rejoin mssql-1", with: "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed", reseedNo: false},
-		"new copies": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), fact: func(r *Replica) { r.Needed = "it is needed" },
-			without: "re-seed mssql-1 [app]", with: "it is needed", reseedNo: false},
-		"new copies that nobody has allowed": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), fact: func(*Replica) {},
-			without: "spec.automaticReseed", with: "spec.automaticReseed", reseedNo: true},
-		"new copies after RESUME": {sick: broken, memory: ill(ag.SymptomSuspended, 0, resumeRounds), fact: func(r *Replica) { r.Needed = "it is needed" },
-			without: "re-seed mssql-1 [app]", with: "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped", reseedNo: false},
-		"RESUME": {sick: suspended, memory: ill(ag.SymptomSuspended, 0, 0), fact: func(r *Replica) { r.MayHoldMore = true },
-			without: "resume app on mssql-1", with: "CopySuspended: database app is suspended (SUSPEND_FROM_PARTNER): resume it when nothing on it is needed", reseedNo: false},
-		"a re-seat that would undo it": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, 0, 0), fact: func(r *Replica) { r.Overwritten = true },
-			without: "re-seat mssql-1", with: "following mssql-0 would undo it", reseedNo: false},
-		"another replica's volume": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, 0, 0), fact: func(r *Replica) { r.Foreign = "the server that answers is called mssql-2" },
-			without: "re-seat mssql-1", with: "the server that answers is called mssql-2: it is not helped", reseedNo: false},
+		"rejoin": {
+			sick:     connected,
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep, 0),
+			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			without:  "rejoin mssql-1",
+			with:     "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed",
+			reseedNo: false,
+		},
+		"new copies": {
+			sick:     connected,
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0),
+			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			without:  "re-seed mssql-1 [app]",
+			with:     "it is needed",
+			reseedNo: false,
+		},
+		"new copies that nobody has allowed": {
+			sick:     connected,
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0),
+			fact:     func(*Replica) {},
+			without:  "spec.automaticReseed",
+			with:     "spec.automaticReseed",
+			reseedNo: true,
+		},
+		"new copies after RESUME": {
+			sick:     broken,
+			memory:   ill(ag.SymptomSuspended, 0, resumeRounds),
+			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			without:  "re-seed mssql-1 [app]",
+			with:     "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped",
+			reseedNo: false,
+		},
+		"RESUME": {
+			sick:    suspended,
+			memory:  ill(ag.SymptomSuspended, 0, 0),
+			fact:    func(r *Replica) { r.MayHoldMore = true },
+			without: "resume app on mssql-1",
+			with: "CopySuspended: database app is suspended (SUSPEND_FROM_PARTNER): " +
+				"resume it when nothing on it is needed",
+			reseedNo: false,
+		},
+		"a re-seat that would undo it": {
+			sick:     connected,
+			memory:   ill(ag.SymptomNotSynchronizing, 0, 0),
+			fact:     func(r *Replica) { r.Overwritten = true },
+			without:  "re-seat mssql-1",
+			with:     "following mssql-0 would undo it",
+			reseedNo: false,
+		},
+		"another replica's volume": {
+			sick:     connected,
+			memory:   ill(ag.SymptomNotSynchronizing, 0, 0),
+			fact:     func(r *Replica) { r.Foreign = "the server that answers is called mssql-2" },
+			without:  "re-seat mssql-1",
+			with:     "the server that answers is called mssql-2: it is not helped",
+			reseedNo: false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -107,7 +177,8 @@ func TestACopyIsNotResumedWhileThePrimarySendsNothing(t *testing.T) {
 		g.Primary.Local.Databases[0].Suspended, g.Primary.Local.Databases[0].SuspendReason = primary, ag.SuspendedByUser
 		g.Memory = ill(ag.SymptomSuspended, 0, 0)
 		got := text(Next(g))
-		if strings.Contains(got, "resume it on mssql-0 first") != primary || strings.Contains(got, "resume app on mssql-1") == primary {
+		if strings.Contains(got, "resume it on mssql-0 first") != primary ||
+			strings.Contains(got, "resume app on mssql-1") == primary {
 			t.Errorf("the primary's is suspended %t: %q", primary, got)
 		}
 	}
@@ -119,7 +190,10 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 	g := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
 	g.Helping = false
 	p := Next(g)
-	if len(p.Recoveries) != 1 || p.Recoveries[0].Symptom != ag.SymptomResolving || len(p.Findings) != 1 || len(p.Actions) > 0 {
+	if len(p.Recoveries) != 1 ||
+		p.Recoveries[0].Symptom != ag.SymptomResolving ||
+		len(p.Findings) != 1 ||
+		len(p.Actions) > 0 {
 		t.Errorf("got %+v", p)
 	}
 	g.Primary = nil
@@ -131,7 +205,12 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 // A replica that might follow an earlier primary takes no step that lets it follow, and loses none of its ladder.
 func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	t.Parallel()
-	for attempts, action := range map[int32]string{0: "re-seat", 2: "re-seat", rejoinStep: "rejoin", rejoinStep + 2: "re-seed"} {
+	for attempts, action := range map[int32]string{
+		0:              "re-seat",
+		2:              "re-seat",
+		rejoinStep:     "rejoin",
+		rejoinStep + 2: "re-seed",
+	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
 			r.Remote.Connected = false

@@ -10,10 +10,15 @@ import (
 // outdatedAfter is how long a copy on a retained volume may stand still after its replica has joined.
 const outdatedAfter = 45 * time.Second
 
-// outdated reports whether a replica is back on a volume from before its removal, and a copy there does not follow although
-// the replica is connected. The primary's transaction log then no longer reaches back to it (Msg 1412), which no view tells.
+// outdated reports whether a replica is back on a volume from before its removal, and a copy there does
+// not follow although the replica is connected. The primary's transaction log then no longer reaches back
+// to it (Msg 1412), which no view tells.
 func (p *pass) outdated(r *Replica) bool {
-	if !p.Memory.Returning(r.Name) || r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected || r.Remote.Seeding {
+	if !p.Memory.Returning(r.Name) ||
+		r.Local.Role != ag.RoleSecondary ||
+		r.Remote == nil ||
+		!r.Remote.Connected ||
+		r.Remote.Seeding {
 		return false
 	}
 	return keptBack(r) || slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
@@ -23,8 +28,8 @@ func (p *pass) outdated(r *Replica) bool {
 	})
 }
 
-// reseedOutdated replaces such copies, as a new replica would be seeded. It needs no automaticReseed, and skips the steps that
-// interrupt the primary. If it does not help, the ladder is at its end.
+// reseedOutdated replaces such copies, as a new replica would be seeded. It needs no automaticReseed, and skips the
+// steps that interrupt the primary. If it does not help, the ladder is at its end.
 func (p *pass) reseedOutdated(r *Replica, rec *ag.Recovery) bool {
 	const reseedStep = rejoinStep + 2
 	left := outdatedAfter - min(p.since(rec.Since), p.since(rec.LastAttemptAt))
@@ -35,11 +40,13 @@ func (p *pass) reseedOutdated(r *Replica, rec *ag.Recovery) bool {
 		p.wait(left, "the copies on the retained volume of %s to follow", r.Name)
 		return false
 	case rec.Attempts > reseedStep:
-		return p.usedUp(rec, "its volume is from before its removal. If you need nothing on it: "+p.Policy.Commands().Reinit(r.Name))
+		return p.usedUp(rec,
+			"its volume is from before its removal. If you need nothing on it: "+p.Policy.Commands().Reinit(r.Name))
 	case !p.climb(r, rec, ladder()[reseedStep]):
 		return false
 	}
 	rec.Attempts = reseedStep + 1
-	p.event(ag.EventRecoveryStep, "%s: the copies on its retained volume are too old to follow the primary, and are reseeded", r.Name)
+	p.event(ag.EventRecoveryStep,
+		"%s: the copies on its retained volume are too old to follow the primary, and are reseeded", r.Name)
 	return true
 }

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// startPatience is how long a seeding may take to start while the primary sends no other. One that was under way when
-	// the primary changed may never start again by itself.
+	// startPatience is how long a seeding may take to start while the primary sends no other. One that was under way
+	// when the primary changed may never start again by itself.
 	startPatience = time.Minute
 	// seedingPatience is how long a copy that should come may show nothing at all.
 	seedingPatience = 5 * time.Minute
@@ -47,16 +47,25 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 		if r.Remote == nil || (!r.Remote.Seeding && (!lacks(r) || r.Rebuilding())) {
 			continue
 		}
-		x := ag.SeedingSighting{Replica: r.Name, Bytes: r.Remote.SeededBytes, Copies: arriving(r), Seen: c.Ended,
-			Patience: SeedingPatience(r.Remote.Seeding, r.Remote.SeedingSize)}
+		x := ag.SeedingSighting{
+			Replica:  r.Name,
+			Bytes:    r.Remote.SeededBytes,
+			Copies:   arriving(r),
+			Seen:     c.Ended,
+			Patience: SeedingPatience(r.Remote.Seeding, r.Remote.SeedingSize),
+		}
 		var old ag.SeedingSighting
 		if i := slices.IndexFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Replica == r.Name }); i >= 0 {
 			old = w.Seedings[i]
 		}
 		if !r.Remote.Seeding && (old.Patience <= startPatience || (old.Patience >= streamPatience && hasNothing(r))) {
-			x.Patience = startPatience // it has neither started nor been restarted; a stream that has ended was another one
+			// it has neither started nor been restarted; a stream that has ended was another one
+			x.Patience = startPatience
 		}
-		if old.Bytes == x.Bytes && (old.Copies == x.Copies || old.Copies == "") && old.Patience == x.Patience && old.Seen <= x.Seen {
+		if old.Bytes == x.Bytes &&
+			(old.Copies == x.Copies || old.Copies == "") &&
+			old.Patience == x.Patience &&
+			old.Seen <= x.Seen {
 			x.Seen = old.Seen
 		}
 		out = append(out, x)
@@ -78,7 +87,9 @@ func arriving(r *ag.Replica) string {
 // lacks: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
 // An asynchronous copy that has everything waits for new log, however long.
 func lacks(r *ag.Replica) bool {
-	if r.Mode == ag.ModeConfigurationOnly || !r.Remote.Connected || (r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
+	if r.Mode == ag.ModeConfigurationOnly ||
+		!r.Remote.Connected ||
+		(r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
 		return false
 	}
 	return dropped(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
@@ -87,7 +98,8 @@ func lacks(r *ag.Replica) bool {
 // hasNothing reports whether the replica responds, and has no part of any copy that it lacks.
 func hasNothing(r *ag.Replica) bool {
 	return r.Local.Reach == ag.ReachOK && !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
-		return !x.Joined && slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == x.Name })
+		return !x.Joined &&
+			slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == x.Name })
 	})
 }
 
@@ -107,6 +119,8 @@ func Stalled(w ag.Watch, now time.Duration) []string {
 
 // Restarted returns the seedings after that of this replica was started again.
 func Restarted(w ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
-	others := slices.DeleteFunc(slices.Clone(w.Seedings), func(s ag.SeedingSighting) bool { return s.Replica == replica })
+	others := slices.DeleteFunc(slices.Clone(w.Seedings), func(s ag.SeedingSighting) bool {
+		return s.Replica == replica
+	})
 	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingPatience})
 }

@@ -11,8 +11,11 @@ import (
 // Before data flows the secondary writes its whole log file: 100 GB take minutes on a fast disk.
 func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 	t.Parallel()
-	snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "mssql-1", Mode: ag.ModeSynchronous,
-		Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}}}}}
+	snap := ag.Snapshot{Replicas: []ag.Replica{{
+		Name:   "mssql-1",
+		Mode:   ag.ModeSynchronous,
+		Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
+	}}}
 	remote := snap.Replicas[0].Remote
 	var w ag.Watch
 	for _, x := range []struct {
@@ -24,12 +27,26 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 	}{
 		{name: "nothing is there", after: 0, stream: false, copied: 0, size: 0, stalled: false},
 		{name: "the stream begins", after: 4 * time.Minute, stream: true, copied: 0, size: 100e9, stalled: false},
-		{name: "the log file is written", after: 80 * time.Minute, stream: true, copied: 0, size: 100e9, stalled: false},
+		{
+			name:    "the log file is written",
+			after:   80 * time.Minute,
+			stream:  true,
+			copied:  0,
+			size:    100e9,
+			stalled: false,
+		},
 		{name: "data flows", after: 100 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: false},
 		{name: "and stands still", after: 213 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: false},
 		{name: "for too long", after: 214 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: true},
 		{name: "the stream has ended", after: 215 * time.Minute, stream: false, copied: 0, size: 0, stalled: false},
-		{name: "and the copy does not join", after: 220 * time.Minute, stream: false, copied: 0, size: 0, stalled: true},
+		{
+			name:    "and the copy does not join",
+			after:   220 * time.Minute,
+			stream:  false,
+			copied:  0,
+			size:    0,
+			stalled: true,
+		},
 	} {
 		remote.Seeding = x.stream
 		remote.SeededBytes = x.copied
@@ -44,7 +61,11 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 	t.Parallel()
 	lacking := func(name string) ag.Replica {
-		return ag.Replica{Name: name, Mode: ag.ModeSynchronous, Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}}}
+		return ag.Replica{
+			Name:   name,
+			Mode:   ag.ModeSynchronous,
+			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
+		}
 	}
 	snap := ag.Snapshot{Replicas: []ag.Replica{lacking("mssql-1"), lacking("mssql-2")}}
 	var w ag.Watch
@@ -77,11 +98,18 @@ func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 	g := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0) // the next step restarts both endpoints
 	g.Primary.Local.RequiredToCommit = 0
-	for seeded, want := range map[int]string{0: "restart endpoints [mssql-1 mssql-0]\n", 1: "", 2: "restart endpoints [mssql-1]\n"} {
+	for seeded, want := range map[int]string{
+		0: "restart endpoints [mssql-1 mssql-0]\n",
+		1: "",
+		2: "restart endpoints [mssql-1]\n",
+	} {
 		for i := 1; i < 3; i++ {
 			g.Replicas[i].Remote.Seeding = i == seeded
 		}
-		g.Seedings = []ag.SeedingSighting{{Replica: "mssql-1", Patience: time.Hour}, {Replica: "mssql-2", Patience: time.Hour}}
+		g.Seedings = []ag.SeedingSighting{
+			{Replica: "mssql-1", Patience: time.Hour},
+			{Replica: "mssql-2", Patience: time.Hour},
+		}
 		if got := text(Next(g)); got != want {
 			t.Errorf("a copy to replica %d: got %q, want %q", seeded, got, want)
 		}

@@ -28,7 +28,9 @@ func (p *pass) diagnose() {
 				old.Resumes = 0
 				old.Rung = ag.RungWait
 			}
-			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 && old.LastAttemptAt.Before(at) && !p.ontoItself() {
+			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 &&
+				old.LastAttemptAt.Before(at) &&
+				!p.ontoItself() {
 				// another primary, too
 				old.Attempts = 0
 				old.Resumes = 0
@@ -48,7 +50,12 @@ func (p *pass) diagnose() {
 			p.Recoveries = append(p.Recoveries, *old)
 			p.find(r.Name, s, symptomText(s))
 		default:
-			p.Recoveries = append(p.Recoveries, ag.Recovery{Replica: r.Name, Symptom: s, Since: p.Now, Rung: ag.RungWait})
+			p.Recoveries = append(p.Recoveries, ag.Recovery{
+				Replica: r.Name,
+				Symptom: s,
+				Since:   p.Now,
+				Rung:    ag.RungWait,
+			})
 			p.find(r.Name, s, symptomText(s))
 		}
 	}

@@ -7,13 +7,14 @@ import (
 )
 
 // MsgOlderVersion is SQL Server's refusal of a replica with an older major version than the primary's. As LastMsg of a
-// recovery it marks a replica whose copies the newer primary may have suspended. The restart of its upgrade hides that reason.
+// recovery it marks a replica whose copies the newer primary may have suspended. The restart of its
+// upgrade hides that reason.
 const MsgOlderVersion = 41191
 
 const olderText = "it cannot follow a primary with a newer major version until its upgrade is complete"
 
-// older reports whether the replica has copies, and an older major version than the primary. No step can help it, and some
-// would disturb the primary or discard the copies. The rollout upgrades it.
+// older reports whether the replica has copies, and an older major version than the primary. No step can help it, and
+// some would disturb the primary or discard the copies. The rollout upgrades it.
 func (p *pass) older(r *Replica) bool {
 	return r.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(r.Replica)
 }
@@ -24,12 +25,20 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	if !p.older(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
 		return false
 	}
-	rec := ag.Recovery{Replica: r.Name, Symptom: ag.SymptomNotSynchronizing, Since: p.Now, Rung: ag.RungWait, LastMsg: MsgOlderVersion}
+	rec := ag.Recovery{
+		Replica: r.Name,
+		Symptom: ag.SymptomNotSynchronizing,
+		Since:   p.Now,
+		Rung:    ag.RungWait,
+		LastMsg: MsgOlderVersion,
+	}
 	if old != nil {
 		rec.Since = old.Since
 	}
 	if slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		return db.Suspended && !r.SuspendedForStop(db) && (db.SuspendReason == ag.SuspendedByUser || (db.SuspendReason == ag.SuspendedBeforeRestart && !marked))
+		return db.Suspended &&
+			!r.SuspendedForStop(db) &&
+			(db.SuspendReason == ag.SuspendedByUser || (db.SuspendReason == ag.SuspendedBeforeRestart && !marked))
 	}) {
 		rec.LastMsg = 0 // what a person may have suspended stays so
 	}

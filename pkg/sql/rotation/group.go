@@ -14,7 +14,8 @@ func Responds(r *ag.Replica) bool {
 	return r.Local.Reach == ag.ReachOK && r.Local.EndpointCertificate != ""
 }
 
-// Servers identifies the runs of the servers that respond. A certificate that was prepared for other runs is prepared again.
+// Servers identifies the runs of the servers that respond. A certificate that was prepared for other runs
+// is prepared again.
 func Servers(s ag.Snapshot) string {
 	var runs []string
 	for i := range s.Replicas {
@@ -28,13 +29,17 @@ func Servers(s ag.Snapshot) string {
 func connected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
 
 func synchronized(r *ag.Replica) bool {
-	return connected(r) && !slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized })
+	return connected(r) &&
+		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized })
 }
 
 // primary returns the only primary, or nil during a role change or a suspicion.
 func (in Input) primary() *ag.Replica {
 	names := in.Snapshot.Primaries()
-	if len(names) != 1 || in.Authority.Operation != nil || in.Memory.PrimaryFailure != nil || (in.Policy.External && names[0] != in.Authority.Holder.Replica) {
+	if len(names) != 1 ||
+		in.Authority.Operation != nil ||
+		in.Memory.PrimaryFailure != nil ||
+		(in.Policy.External && names[0] != in.Authority.Holder.Replica) {
 		return nil
 	}
 	return in.Snapshot.Find(names[0])
@@ -87,7 +92,8 @@ func (in Input) unready() string {
 		case r.Local.Role == ag.RolePrimary:
 		case !connected(r) || in.Memory.Recovery(r.Name) != nil:
 			return "waiting for " + r.Name + " to follow the primary"
-		case r.Remote.Seeding || (r.Mode == ag.ModeSynchronous && (!synchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
+		case r.Remote.Seeding ||
+			(r.Mode == ag.ModeSynchronous && (!synchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
 			return "waiting for " + r.Name + " to catch up"
 		}
 	}
@@ -100,7 +106,9 @@ func (in Input) unready() string {
 // olderManager names an instance manager that keeps a secondary from stepping aside, with the remedy, or returns "".
 func (in Input) olderManager() string {
 	for i := range in.Snapshot.Replicas {
-		if message, hint := ag.OlderManager(&in.Snapshot.Replicas[i], ag.LevelDayTwo, in.Policy.Commands()); message != "" {
+		if message, hint := ag.OlderManager(
+			&in.Snapshot.Replicas[i], ag.LevelDayTwo, in.Policy.Commands(),
+		); message != "" {
 			return message + ", so commits must wait during a reconnect. To continue: " + hint
 		}
 	}
@@ -118,18 +126,20 @@ func (in Input) spare(primary *ag.Replica, without string) int32 {
 	return n
 }
 
-// canStepAside reports whether commits wait for the secondary, and the primary can continue without it. A group without a Lease
-// has no keeper that could allow it.
+// canStepAside reports whether commits wait for the secondary, and the primary can continue without it. A group without
+// a Lease has no keeper that could allow it.
 func (in Input) canStepAside(primary, r *ag.Replica) bool {
 	return in.Policy.External && r.Mode == ag.ModeSynchronous && (!in.Policy.Required || in.spare(primary, r.Name) >= 0)
 }
 
-// tester returns the secondary whose reconnect tests the certificate of r: r itself, or for the primary one that no commit waits
-// for, if there is one. It returns nil if none is connected.
+// tester returns the secondary whose reconnect tests the certificate of r: r itself, or for the primary one that no
+// commit waits for, if there is one. It returns nil if none is connected.
 func (in Input) tester(primary, r *ag.Replica) *ag.Replica {
 	var best *ag.Replica
 	for _, x := range in.secondaries() {
-		if connected(x) && (r == primary || r == x) && (best == nil || (best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous)) {
+		if connected(x) &&
+			(r == primary || r == x) &&
+			(best == nil || (best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous)) {
 			best = x
 		}
 	}
@@ -141,5 +151,6 @@ func connectError(r *ag.Replica) string {
 	if r.Remote == nil || r.Remote.LastConnectError == 0 {
 		return "SQL Server reports no error"
 	}
-	return fmt.Sprintf("error %d, %s", r.Remote.LastConnectError, cmp.Or(strings.TrimRight(r.Remote.LastConnectText, ". "), "no text"))
+	return fmt.Sprintf("error %d, %s", r.Remote.LastConnectError,
+		cmp.Or(strings.TrimRight(r.Remote.LastConnectText, ". "), "no text"))
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Prefix begins the names of the operator's endpoint certificates, and of the logins that peers create from them. Every release
-// must keep it: servers trust each other by it.
+// Prefix begins the names of the operator's endpoint certificates, and of the logins that peers create from them. Every
+// release must keep it: servers trust each other by it.
 const Prefix = "kubectl_mssql_"
 
 const (
@@ -48,8 +48,8 @@ type Stored struct {
 	Expiry time.Time
 }
 
-// Successor returns the name of the certificate that replaces the one in use. That is one which an earlier attempt has left, if
-// it is fit. A new name is later than the request and the present name, even if the clock is behind.
+// Successor returns the name of the certificate that replaces the one in use. That is one which an earlier attempt has
+// left, if it is fit. A new name is later than the request and the present name, even if the clock is behind.
 func Successor(r *ag.Replica, stored []Stored, p ag.Policy, now time.Time) string {
 	present, _ := Created(r.Local.EndpointCertificate, r.Name)
 	at := now
@@ -68,13 +68,15 @@ func Successor(r *ag.Replica, stored []Stored, p ag.Policy, now time.Time) strin
 	return Name(r.Name, at)
 }
 
-// Obsolete reports whether a replica created the certificate up to a time, and offers another one now. The time protects the
-// certificate of a replica that was rebuilt after the snapshot.
+// Obsolete reports whether a replica created the certificate up to a time, and offers another one now. The time
+// protects the certificate of a replica that was rebuilt after the snapshot.
 func Obsolete(name string, s ag.Snapshot, upTo time.Time) bool {
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
 		if created, ok := Created(name, r.Name); ok {
-			return !created.After(upTo) && r.Local.EndpointCertificate != "" && !strings.EqualFold(name, r.Local.EndpointCertificate)
+			return !created.After(upTo) &&
+				r.Local.EndpointCertificate != "" &&
+				!strings.EqualFold(name, r.Local.EndpointCertificate)
 		}
 	}
 	return false

@@ -126,7 +126,9 @@ func (p *planner) renew() {
 		p.say("%s", why)
 		return
 	}
-	if ready := p.out.Seen.prepared; ready.replica != r.Name || ready.servers != Servers(p.Snapshot) || !ready.request.Equal(p.Policy.RotateBefore) {
+	if ready := p.out.Seen.prepared; ready.replica != r.Name ||
+		ready.servers != Servers(p.Snapshot) ||
+		!ready.request.Equal(p.Policy.RotateBefore) {
 		p.do(Step{Kind: Prepare, Replica: r.Name, servers: Servers(p.Snapshot), request: p.Policy.RotateBefore})
 		return
 	}
@@ -144,7 +146,8 @@ func (p *planner) waits(r *ag.Replica) string {
 		return ""
 	}
 	why := p.unready()
-	if why == "" && slices.ContainsFunc(p.secondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.primary(), x) }) {
+	if why == "" &&
+		slices.ContainsFunc(p.secondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.primary(), x) }) {
 		why = p.olderManager()
 	}
 	return why

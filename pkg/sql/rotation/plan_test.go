@@ -18,9 +18,19 @@ func healthy(n int) Input {
 	in.Authority.Epoch = 1
 	for i := range n {
 		name := fmt.Sprintf("demo-%d", i)
-		r := ag.Replica{Name: name, Mode: ag.ModeSynchronous, Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Nonce: "run"},
-			Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, RequiredToCommit: 1, EndpointCertificate: Name(name, created), EndpointCertExpiry: created.AddDate(10, 0, 0)},
-			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Sync: ag.SyncSynchronized}}}}
+		r := ag.Replica{
+			Name:    name,
+			Mode:    ag.ModeSynchronous,
+			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Nonce: "run"},
+			Local: ag.Local{
+				Reach:               ag.ReachOK,
+				Role:                ag.RoleSecondary,
+				RequiredToCommit:    1,
+				EndpointCertificate: Name(name, created),
+				EndpointCertExpiry:  created.AddDate(10, 0, 0),
+			},
+			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Sync: ag.SyncSynchronized}}},
+		}
 		if i == 0 {
 			r.Local.Role = ag.RolePrimary
 			r.Remote = nil
@@ -75,35 +85,102 @@ func TestStepsAndWaits(t *testing.T) {
 		change       func(*Input)
 		steps, doing string
 	}{
-		"at rest":            {replicas: 3, change: func(*Input) {}, steps: "", doing: ""},
-		"91 days left":       {replicas: 2, change: func(in *Input) { left(in, 91) }, steps: "", doing: ""},
-		"89 days left":       {replicas: 2, change: func(in *Input) { left(in, 89) }, steps: aside, doing: ""},
-		"a single replica":   {replicas: 1, change: request, steps: "prepare demo-0, offer demo-0", doing: ""},
-		"a pair":             {replicas: 2, change: request, steps: aside, doing: ""},
-		"a pair, Required":   {replicas: 2, change: func(in *Input) { request(in); in.Policy.Required = true }, steps: direct, doing: ""},
-		"clusterType NONE":   {replicas: 2, change: func(in *Input) { request(in); in.Policy.External = false }, steps: direct, doing: ""},
-		"paused":             {replicas: 2, change: func(in *Input) { request(in); in.Policy.Paused = true }, steps: "", doing: "paused"},
-		"during a failover":  {replicas: 2, change: func(in *Input) { left(in, 3); in.Authority.Operation = &ag.Operation{} }, steps: "", doing: "waiting for a primary"},
-		"during other work":  {replicas: 2, change: func(in *Input) { request(in); in.Busy = "join demo-2" }, steps: "", doing: "join demo-2"},
-		"a replica behind":   {replicas: 2, change: func(in *Input) { request(in); in.Snapshot.Replicas[1].Remote.Databases[0].Sync = ag.SyncSynchronizing }, steps: "", doing: "demo-1 to catch up"},
-		"an older manager":   {replicas: 2, change: func(in *Input) { request(in); in.Snapshot.Replicas[0].Manager.Level = 2 }, steps: "", doing: "kubectl mssql restart demo demo-0"},
-		"older, 6 days left": {replicas: 2, change: func(in *Input) { left(in, 6); in.Snapshot.Replicas[0].Manager.Level = 0 }, steps: direct, doing: ""},
-		"absent, 8 days left": {replicas: 3, change: func(in *Input) { left(in, 8); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
-			steps: "", doing: "waiting for demo-2 to respond"},
-		"absent, 6 days left": {replicas: 3, change: func(in *Input) { left(in, 6); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
-			steps: "prepare demo-1, reconnect demo-1 aside, prepare demo-0, offer demo-0", doing: "demo-2 to respond"},
-		"a witness tests the primary": {replicas: 3, change: func(in *Input) { request(in); in.Snapshot.Replicas[1].Mode = ag.ModeConfigurationOnly },
-			steps: "prepare demo-2, reconnect demo-2 aside, prepare demo-1, reconnect demo-1, prepare demo-0, offer demo-0, reconnect demo-1", doing: ""},
-		"a person's certificate": {replicas: 1, change: func(in *Input) { left(in, 1); in.Snapshot.Replicas[0].Local.EndpointCertificate = "dbm" }, steps: "", doing: ""},
-		"expired, and a failover is stuck": {replicas: 2, change: func(in *Input) { left(in, -1); in.Authority.Operation = &ag.Operation{} },
-			steps: "prepare demo-1, offer demo-1, prepare demo-0, offer demo-0", doing: "waiting for a primary"},
+		"at rest":          {replicas: 3, change: func(*Input) {}, steps: "", doing: ""},
+		"91 days left":     {replicas: 2, change: func(in *Input) { left(in, 91) }, steps: "", doing: ""},
+		"89 days left":     {replicas: 2, change: func(in *Input) { left(in, 89) }, steps: aside, doing: ""},
+		"a single replica": {replicas: 1, change: request, steps: "prepare demo-0, offer demo-0", doing: ""},
+		"a pair":           {replicas: 2, change: request, steps: aside, doing: ""},
+		"a pair, Required": {
+			replicas: 2,
+			change:   func(in *Input) { request(in); in.Policy.Required = true },
+			steps:    direct,
+			doing:    "",
+		},
+		"clusterType NONE": {
+			replicas: 2,
+			change:   func(in *Input) { request(in); in.Policy.External = false },
+			steps:    direct,
+			doing:    "",
+		},
+		"paused": {
+			replicas: 2,
+			change:   func(in *Input) { request(in); in.Policy.Paused = true },
+			steps:    "",
+			doing:    "paused",
+		},
+		"during a failover": {
+			replicas: 2,
+			change:   func(in *Input) { left(in, 3); in.Authority.Operation = &ag.Operation{} },
+			steps:    "",
+			doing:    "waiting for a primary",
+		},
+		"during other work": {
+			replicas: 2,
+			change:   func(in *Input) { request(in); in.Busy = "join demo-2" },
+			steps:    "",
+			doing:    "join demo-2",
+		},
+		"a replica behind": {
+			replicas: 2,
+			change: func(in *Input) {
+				request(in)
+				in.Snapshot.Replicas[1].Remote.Databases[0].Sync = ag.SyncSynchronizing
+			},
+			steps: "",
+			doing: "demo-1 to catch up",
+		},
+		"an older manager": {
+			replicas: 2,
+			change:   func(in *Input) { request(in); in.Snapshot.Replicas[0].Manager.Level = 2 },
+			steps:    "",
+			doing:    "kubectl mssql restart demo demo-0",
+		},
+		"older, 6 days left": {
+			replicas: 2,
+			change:   func(in *Input) { left(in, 6); in.Snapshot.Replicas[0].Manager.Level = 0 },
+			steps:    direct,
+			doing:    "",
+		},
+		"absent, 8 days left": {
+			replicas: 3,
+			change:   func(in *Input) { left(in, 8); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
+			steps:    "",
+			doing:    "waiting for demo-2 to respond",
+		},
+		"absent, 6 days left": {
+			replicas: 3,
+			change:   func(in *Input) { left(in, 6); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
+			steps:    "prepare demo-1, reconnect demo-1 aside, prepare demo-0, offer demo-0",
+			doing:    "demo-2 to respond",
+		},
+		"a witness tests the primary": {
+			replicas: 3,
+			change:   func(in *Input) { request(in); in.Snapshot.Replicas[1].Mode = ag.ModeConfigurationOnly },
+			steps: "prepare demo-2, reconnect demo-2 aside, prepare demo-1, reconnect demo-1, prepare demo-0, " +
+				"offer demo-0, reconnect demo-1",
+			doing: "",
+		},
+		"a person's certificate": {
+			replicas: 1,
+			change:   func(in *Input) { left(in, 1); in.Snapshot.Replicas[0].Local.EndpointCertificate = "dbm" },
+			steps:    "",
+			doing:    "",
+		},
+		"expired, and a failover is stuck": {
+			replicas: 2,
+			change:   func(in *Input) { left(in, -1); in.Authority.Operation = &ag.Operation{} },
+			steps:    "prepare demo-1, offer demo-1, prepare demo-0, offer demo-0",
+			doing:    "waiting for a primary",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := healthy(c.replicas)
 			c.change(&in)
 			steps, last := play(&in, 100, succeed)
-			if got := strings.Join(steps, ", "); got != c.steps || !strings.Contains(last.Progress.Doing, c.doing) || (c.doing == "" && last.Rotation.Trial != (ag.Trial{})) {
+			if got := strings.Join(steps, ", "); got != c.steps ||
+				!strings.Contains(last.Progress.Doing, c.doing) ||
+				(c.doing == "" && last.Rotation.Trial != (ag.Trial{})) {
 				t.Errorf("steps %q, then %q with %+v", got, last.Progress.Doing, last.Rotation)
 			}
 		})
@@ -121,7 +198,8 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 		return &ag.Error{Kind: ag.ErrMsg, Message: "no permission"}
 	}
 	steps, last := play(&in, 3000, refuse)
-	if len(steps) != 2*mostErrors || !strings.Contains(last.Rotation.Error, "reconnecting demo-2 has failed: no permission") {
+	if len(steps) != 2*mostErrors ||
+		!strings.Contains(last.Rotation.Error, "reconnecting demo-2 has failed: no permission") {
 		t.Errorf("%q, %+v", steps, last.Rotation)
 	}
 	again := in
@@ -145,7 +223,11 @@ func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 		r.Remote.Connected = false
 		early, _ := play(&in, int(want.Seconds()), succeed)
 		steps, last := play(&in, 100, succeed)
-		if len(early) > 0 || len(steps) != 1 || r.Local.EndpointCertificate != Name(r.Name, created) || last.Rotation.FailedAt.IsZero() || last.Rotation.Trial.Replica != "" {
+		if len(early) > 0 ||
+			len(steps) != 1 ||
+			r.Local.EndpointCertificate != Name(r.Name, created) ||
+			last.Rotation.FailedAt.IsZero() ||
+			last.Rotation.Trial.Replica != "" {
 			t.Errorf("%d replicas: %q, then %q, %+v", replicas, early, steps, last.Rotation)
 		}
 	}
@@ -170,7 +252,10 @@ func TestOnlyOldCertificatesOfTheGroupAreObsolete(t *testing.T) {
 func TestTheSuccessorIsOneThatACrashHasLeftIfThatIsFit(t *testing.T) {
 	t.Parallel()
 	in := healthy(1)
-	r, spare := &in.Snapshot.Replicas[0], Stored{Name: Name("demo-0", in.Now.Add(-day)), Expiry: in.Now.AddDate(10, 0, 0)}
+	r, spare := &in.Snapshot.Replicas[0], Stored{
+		Name:   Name("demo-0", in.Now.Add(-day)),
+		Expiry: in.Now.AddDate(10, 0, 0),
+	}
 	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); got != spare.Name {
 		t.Errorf("got %s", got)
 	}

@@ -95,7 +95,12 @@ func (p *planner) record(o Outcome) {
 	}
 	if o.Step.Kind == Prepare {
 		// This does not reset the errors: the step after it may be the one that keeps failing.
-		seen.prepared = prepared{replica: o.Step.Replica, certificate: o.Certificate, servers: o.Step.servers, request: o.Step.request}
+		seen.prepared = prepared{
+			replica:     o.Step.Replica,
+			certificate: o.Certificate,
+			servers:     o.Step.servers,
+			request:     o.Step.request,
+		}
 		return
 	}
 	seen.errors = 0

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the session
-	// timeout of 10 s, for which the primary may report the old one.
+	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the
+	// session timeout of 10 s, for which the primary may report the old one.
 	proofTime = 12 * time.Second
-	// patience is how long a connection may stay down before the old certificate returns, and blockedPatience the same while
-	// commits are blocked.
+	// patience is how long a connection may stay down before the old certificate returns, and blockedPatience the same
+	// while commits are blocked.
 	patience        = 60 * time.Second
 	blockedPatience = 15 * time.Second
 )
@@ -28,8 +28,11 @@ func (p *planner) trial() bool {
 	case r == nil:
 		return p.endTrial()
 	case Responds(r) && !strings.EqualFold(r.Local.EndpointCertificate, t.Certificate):
-		// The old certificate is back, or the change has not happened. In the second case an instance manager may still be at it.
-		if p.out.Rotation.FailedAt.IsZero() && t.Running(p.Authority.Epoch, p.Now) && p.Now.Sub(t.StartedAt) < proofTime {
+		// The old certificate is back, or the change has not happened. In the second case an instance
+		// manager may still be at it.
+		if p.out.Rotation.FailedAt.IsZero() &&
+			t.Running(p.Authority.Epoch, p.Now) &&
+			p.Now.Sub(t.StartedAt) < proofTime {
 			p.say("waiting for %s to change its certificate", r.Name)
 			return true
 		}
@@ -113,8 +116,10 @@ func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
 		return
 	}
 	p.out.Rotation.FailedAt = p.Now
-	p.out.Rotation.Error = fmt.Sprintf("%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",
-		down.Name, humanize.Age(limit), r.Name, connectError(down))
+	p.out.Rotation.Error = fmt.Sprintf(
+		"%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",
+		down.Name, humanize.Age(limit), r.Name, connectError(down),
+	)
 	p.fallBack(r)
 }
 
@@ -124,7 +129,12 @@ func (p *planner) fallBack(r *ag.Replica) {
 
 // reconnect forces a handshake of a secondary, with another certificate unless that is "".
 func (p *planner) reconnect(primary, r *ag.Replica, certificate string) {
-	p.interrupt(r.Name, Step{Kind: Reconnect, Replica: r.Name, Certificate: certificate, Aside: p.canStepAside(primary, r) && p.olderManager() == ""})
+	p.interrupt(r.Name, Step{
+		Kind:        Reconnect,
+		Replica:     r.Name,
+		Certificate: certificate,
+		Aside:       p.canStepAside(primary, r) && p.olderManager() == "",
+	})
 }
 
 // interrupt takes a step that can cut connections, and records that, so that no repair begins.

@@ -21,13 +21,17 @@ type Group struct {
 
 // Gone reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted.
 func (g Group) Gone(replica string) bool {
-	return g.Primary != nil && g.Primary.Omits(replica) && !g.Authority.Rule.Has(replica) && g.Snapshot.Find(replica) == nil
+	return g.Primary != nil &&
+		g.Primary.Omits(replica) &&
+		!g.Authority.Rule.Has(replica) &&
+		g.Snapshot.Find(replica) == nil
 }
 
 // connected reports whether the primary has a connection to the replica.
 func connected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
 
-// up reports whether the replica can be counted on for a vote. The primary shows a dead replica as connected for some seconds.
+// up reports whether the replica can be counted on for a vote. The primary shows a dead replica as
+// connected for some seconds.
 func up(r *ag.Replica) bool { return connected(r) && r.Local.Answered() && !r.Pod.Terminating }
 
 // copiesAre reports whether the replica is connected, and each database of the primary is in one of these states there.
@@ -35,11 +39,12 @@ func (g Group) copiesAre(r *ag.Replica, states ...ag.SyncState) bool {
 	if !connected(r) {
 		return false
 	}
-	return r.Mode == ag.ModeConfigurationOnly || !slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool {
-		return !slices.ContainsFunc(r.Remote.Databases, func(c ag.Database) bool {
-			return c.Name == own.Name && !c.Suspended && slices.Contains(states, c.Sync)
+	return r.Mode == ag.ModeConfigurationOnly ||
+		!slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool {
+			return !slices.ContainsFunc(r.Remote.Databases, func(c ag.Database) bool {
+				return c.Name == own.Name && !c.Suspended && slices.Contains(states, c.Sync)
+			})
 		})
-	})
 }
 
 // follows reports whether the replica is a secondary that receives the changes of every database.

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Known returns the replicas that the memory must keep: those of the policy, and higher ones that only the servers or the
-// Lease know, as after the loss of the status.
+// Known returns the replicas that the memory must keep: those of the policy, and higher ones that only the servers or
+// the Lease know, as after the loss of the status.
 func (g Group) Known() []ag.KnownReplica {
 	known := slices.Clone(g.Policy.Known)
 	if len(known) == 0 {
@@ -30,14 +30,17 @@ func (g Group) returning(k ag.KnownReplica, ordinal int) bool {
 	case r == g.Primary || g.follows(r):
 		return false
 	case g.Primary.Omits(k.Name) && r.Local.Reach == ag.ReachOK:
-		return HasGroup(r) || slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.State == ag.DatabaseRestoring })
+		return HasGroup(r) ||
+			slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool {
+				return d.State == ag.DatabaseRestoring
+			})
 	}
 	recorded := len(g.Memory.Replicas)
 	return k.Returning || (g.Memory.Initialized && recorded > 0 && ordinal >= recorded)
 }
 
-// forgotten returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they are
-// not promoted automatically. Only a confirmation for the current spec removes them.
+// forgotten returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they
+// are not promoted automatically. Only a confirmation for the current spec removes them.
 func (g Group) forgotten(from int) []ag.KnownReplica {
 	source := g.Primary
 	if source == nil && !g.Authority.Exists {
@@ -46,7 +49,11 @@ func (g Group) forgotten(from int) []ag.KnownReplica {
 	var list []ag.KnownReplica
 	found := 0
 	for ordinal := from; ordinal < MaxReplicas; ordinal++ {
-		k := ag.KnownReplica{Name: fmt.Sprintf("%s-%d", g.Policy.Name, ordinal), Mode: ag.ModeAsynchronous, Generation: g.Policy.Generation - 1}
+		k := ag.KnownReplica{
+			Name:       fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
+			Mode:       ag.ModeAsynchronous,
+			Generation: g.Policy.Generation - 1,
+		}
 		switch {
 		case source != nil && source.Lists(k.Name) != nil:
 			k.Mode, k.Readable, found = source.Lists(k.Name).Mode, source.Lists(k.Name).Readable, len(list)+1
@@ -59,8 +66,8 @@ func (g Group) forgotten(from int) []ag.KnownReplica {
 	return list[:found]
 }
 
-// Before returns the replica that must catch up before r is added, or "". Replicas are seeded one at a time, because each
-// seeding reads every database on the primary.
+// Before returns the replica that must catch up before r is added, or "". Replicas are seeded one at a time, because
+// each seeding reads every database on the primary.
 func (g Group) Before(r *ag.Replica) string {
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
@@ -68,14 +75,24 @@ func (g Group) Before(r *ag.Replica) string {
 	for i := range g.Snapshot.Replicas {
 		o := &g.Snapshot.Replicas[i]
 		c := g.Primary.Lists(o.Name)
-		if r.Mode == ag.ModeConfigurationOnly && o.Ordinal < r.Ordinal && o.Mode == ag.ModeSynchronous && (c == nil || c.Mode != o.Mode) {
+		if r.Mode == ag.ModeConfigurationOnly &&
+			o.Ordinal < r.Ordinal &&
+			o.Mode == ag.ModeSynchronous &&
+			(c == nil || c.Mode != o.Mode) {
 			return o.Name // beside the primary alone, the witness would have to vote for its own addition
 		}
-		if o.Ordinal >= r.Ordinal || o == g.Primary || c == nil || c.Mode == ag.ModeConfigurationOnly || o.Local.Reach != ag.ReachOK {
+		if o.Ordinal >= r.Ordinal ||
+			o == g.Primary ||
+			c == nil ||
+			c.Mode == ag.ModeConfigurationOnly ||
+			o.Local.Reach != ag.ReachOK {
 			continue
 		}
 		lacks := connected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
-		if o.Local.Role == ag.RoleNone || lacks || g.Memory.Returning(o.Name) || (c.Mode == ag.ModeAsynchronous && o.Mode == ag.ModeSynchronous) {
+		if o.Local.Role == ag.RoleNone ||
+			lacks ||
+			g.Memory.Returning(o.Name) ||
+			(c.Mode == ag.ModeAsynchronous && o.Mode == ag.ModeSynchronous) {
 			return o.Name
 		}
 	}

@@ -20,7 +20,8 @@ const (
 	SwitchOver
 	// Unlabel takes the replica out of the Services.
 	Unlabel
-	// LowerRequired lowers the number of required secondaries in a group without a Lease, where no instance manager does.
+	// LowerRequired lowers the number of required secondaries in a group without a Lease, where no
+	// instance manager does.
 	LowerRequired
 	// MakeAsynchronous lets commits proceed without the replica.
 	MakeAsynchronous
@@ -57,9 +58,9 @@ func (g Group) Next() Removal {
 	return x
 }
 
-// next returns the replica whose turn it is. The primary is first, while the group has the most targets. One that is down
-// is next, because the others are needed for the quorum. Then comes the witness, whose removal needs two synchronous
-// replicas. Otherwise it is the highest.
+// next returns the replica whose turn it is. The primary is first, while the group has the most targets. One that is
+// down is next, because the others are needed for the quorum. Then comes the witness, whose removal needs two
+// synchronous replicas. Otherwise it is the highest.
 func (g Group) next() *ag.Replica {
 	var highest, down, witness *ag.Replica
 	for i := range g.Snapshot.Replicas {
@@ -116,19 +117,26 @@ func (g Group) step(r *ag.Replica) Removal {
 	return Removal{Step: Release, Text: "revoking its certificate"}
 }
 
-// leaveCommits returns the step for a synchronous replica. SQL Server refuses to have fewer synchronous secondaries than
-// commits need, so that number falls first.
+// leaveCommits returns the step for a synchronous replica. SQL Server refuses to have fewer synchronous secondaries
+// than commits need, so that number falls first.
 func (g Group) leaveCommits(r *ag.Replica) Removal {
 	remaining := g.synchronous() - 2 // without the primary and this replica
-	witness := slices.ContainsFunc(g.Primary.Local.Configured, func(c ag.ConfiguredReplica) bool { return c.Mode == ag.ModeConfigurationOnly })
+	witness := slices.ContainsFunc(g.Primary.Local.Configured, func(c ag.ConfiguredReplica) bool {
+		return c.Mode == ag.ModeConfigurationOnly
+	})
 	if witness && remaining == 0 && !up(r) {
 		// The removal of a witness from the primary alone can wait forever for the witness's own vote.
-		return blocked("it is down, and the witness must be removed first, which needs its vote. Bring it back, or rebuild it: %s",
+		return blocked("it is down, and the witness must be removed first, which needs its vote. "+
+			"Bring it back, or rebuild it: %s",
 			g.Policy.Commands().Reinit(r.Name))
 	}
 	if g.Primary.Local.RequiredToCommit > remaining {
 		if !g.Policy.External {
-			return Removal{Step: LowerRequired, Required: remaining, Text: "lowering the number of required secondaries"}
+			return Removal{
+				Step:     LowerRequired,
+				Required: remaining,
+				Text:     "lowering the number of required secondaries",
+			}
 		}
 		if why, command := ag.OlderManager(g.Primary, ag.LevelTasks, g.Policy.Commands()); why != "" {
 			return blocked("%s, which cannot lower the number of required secondaries. To update it: %s", why, command)
@@ -160,23 +168,32 @@ func (g Group) hold(r *ag.Replica) Removal {
 		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
 	case a.Notes != nil && slices.Contains(a.Notes.MayHoldMore, r.Name), slices.Contains(a.MaybePrimary, r.Name),
 		slices.ContainsFunc(a.ByHand, func(x ag.ByHand) bool { return x.Replica == r.Name }):
-		return blocked("it may have commits that the primary lacks. Save what you need from it, then run: %s", g.Policy.Commands().Reinit(r.Name))
+		return blocked("it may have commits that the primary lacks. Save what you need from it, then run: %s",
+			g.Policy.Commands().Reinit(r.Name))
 	case !a.Noted():
 		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
 	}
 	if database := g.outside(r); database != "" {
-		return blocked("it has database %s, which is not in the group. Add that database to the group, drop it, or list it in spec.ignoredDatabases "+
+		return blocked("it has database %s, which is not in the group. Add that database to the group, drop it, "+
+			"or list it in spec.ignoredDatabases "+
 			"to leave it on the volume: %s", database, g.Policy.Commands().Status())
 	}
 	if g.losesFilesWithoutConsent(r) {
 		return g.awaitConsentForFiles(r)
 	}
 	if why, stuck := g.Memory.Certificates.LastCopy(r.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
-		return Removal{Blocked: stuck, Text: why + ". If you do not need that certificate, drop it there. If the replica is down, run: " + g.Policy.Commands().Reinit(r.Name)}
+		return Removal{
+			Blocked: stuck,
+			Text: why + ". If you do not need that certificate, drop it there. If the replica is down, run: " +
+				g.Policy.Commands().Reinit(r.Name),
+		}
 	}
 	if s := r.Manager.Archive; r != g.Primary && !r.Fenced && s != nil && s.SpoolFiles > 0 {
-		return Removal{Blocked: !s.NextTry.IsZero(), Text: "waiting for it to upload the backups on its volume. " +
-			"To remove it without them, which leaves a gap in the backups: " + g.Policy.Commands().Fence(r.Name)}
+		return Removal{
+			Blocked: !s.NextTry.IsZero(),
+			Text: "waiting for it to upload the backups on its volume. " +
+				"To remove it without them, which leaves a gap in the backups: " + g.Policy.Commands().Fence(r.Name),
+		}
 	}
 	return Removal{}
 }
@@ -198,8 +215,8 @@ func (g Group) isOnlyCopy(d ag.UserDatabase) bool {
 	return !d.Grouped && d.State != ag.DatabaseRestoring && !ofGroup
 }
 
-// unsettled returns why the configuration must not change now. Every synchronous replica that stays must be synchronized,
-// and a change needs its quorum: without one it would block commits.
+// unsettled returns why the configuration must not change now. Every synchronous replica that stays must be
+// synchronized, and a change needs its quorum: without one it would block commits.
 func (g Group) unsettled() Removal {
 	p := g.Primary
 	if p.Pod.Terminating || p.Fenced || p.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0 {
@@ -208,21 +225,37 @@ func (g Group) unsettled() Removal {
 	return cmp.Or(g.awaited(), g.noQuorum())
 }
 
-// StandsIn reports whether a replica that leaves, and is asynchronous already, is to be synchronous again: its removal waits for
-// a replica that stays, and commits and failovers need another one meanwhile.
+// StandsIn reports whether a replica that leaves, and is asynchronous already, is to be synchronous again: its removal
+// waits for a replica that stays, and commits and failovers need another one meanwhile.
 func (g Group) StandsIn(r *ag.Replica) bool {
 	c := g.Primary.Lists(r.Name)
-	return g.Policy.Leaves(r.Name) && r.Mode == ag.ModeSynchronous && c != nil && c.Mode == ag.ModeAsynchronous && up(r) && !r.Fenced && g.follows(r) &&
-		g.Primary.Local.CommitPendingFor == 0 && g.awaited().Text != "" && g.noQuorum().Text == "" && !g.lacksPartner()
+	return g.Policy.Leaves(r.Name) &&
+		r.Mode == ag.ModeSynchronous &&
+		c != nil &&
+		c.Mode == ag.ModeAsynchronous &&
+		up(r) &&
+		!r.Fenced &&
+		g.follows(r) &&
+		g.Primary.Local.CommitPendingFor == 0 &&
+		g.awaited().Text != "" &&
+		g.noQuorum().Text == "" &&
+		!g.lacksPartner()
 }
 
-// lacksPartner reports whether no other voter responds while commits need one. Then even a pair cannot change its configuration
-// (FG 11 no. 34). A replica that is about to stop still votes: the primary's instance manager holds it up for that.
+// lacksPartner reports whether no other voter responds while commits need one. Then even a pair cannot
+// change its configuration (FG 11 no. 34). A replica that is about to stop still votes: the primary's
+// instance manager holds it up for that.
 func (g Group) lacksPartner() bool {
-	return g.Policy.External && g.Primary.Local.RequiredToCommit > 0 && !slices.ContainsFunc(g.Snapshot.Replicas, func(r ag.Replica) bool {
-		c := g.Primary.Lists(r.Name)
-		return r.Name != g.Primary.Name && c != nil && c.Mode != ag.ModeAsynchronous && connected(&r) && r.Local.Answered()
-	})
+	return g.Policy.External &&
+		g.Primary.Local.RequiredToCommit > 0 &&
+		!slices.ContainsFunc(g.Snapshot.Replicas, func(r ag.Replica) bool {
+			c := g.Primary.Lists(r.Name)
+			return r.Name != g.Primary.Name &&
+				c != nil &&
+				c.Mode != ag.ModeAsynchronous &&
+				connected(&r) &&
+				r.Local.Answered()
+		})
 }
 
 // awaited returns the wait for the first synchronous replica that stays and is not synchronized.
@@ -255,11 +288,13 @@ func (g Group) noQuorum() Removal {
 	return Removal{}
 }
 
-// behind returns why a synchronous replica that stays cannot be relied on yet. c is its entry in the primary's configuration.
+// behind returns why a synchronous replica that stays cannot be relied on yet. c is its entry in the
+// primary's configuration.
 func (g Group) behind(r *ag.Replica, c *ag.ConfiguredReplica) Removal {
 	switch {
 	case r.Fenced:
-		return blocked("%s stays in the group and is fenced. To continue: %s", r.Name, g.Policy.Commands().Unfence(r.Name))
+		return blocked("%s stays in the group and is fenced. To continue: %s",
+			r.Name, g.Policy.Commands().Unfence(r.Name))
 	case !up(r):
 		return blocked("waiting for %s, which stays in the group, to respond and to connect to the primary", r.Name)
 	case c == nil || c.Mode != ag.ModeSynchronous || !g.copiesAre(r, ag.SyncSynchronized):

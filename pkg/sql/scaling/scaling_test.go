@@ -15,9 +15,14 @@ import (
 // group is healthy, has n synchronous replicas of which the first stay, and g-0 as its primary.
 func group(n, stay int) *scaling.Group {
 	g := &scaling.Group{
-		Policy:    ag.Policy{Name: "g", External: true, Generation: 9},
-		Memory:    ag.Memory{Initialized: true},
-		Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: "g-0"}, Notes: &ag.Notes{}, Rule: ag.CommitRule{K: 1}},
+		Policy: ag.Policy{Name: "g", External: true, Generation: 9},
+		Memory: ag.Memory{Initialized: true},
+		Authority: ag.Authority{
+			Exists: true,
+			Holder: ag.Run{Replica: "g-0"},
+			Notes:  &ag.Notes{},
+			Rule:   ag.CommitRule{K: 1},
+		},
 	}
 	var configured []ag.ConfiguredReplica
 	for i := range n {
@@ -30,8 +35,19 @@ func group(n, stay int) *scaling.Group {
 		g.Policy.Known = append(g.Policy.Known, ag.KnownReplica{Name: name, Mode: ag.ModeSynchronous})
 		g.Authority.Rule.Set = append(g.Authority.Rule.Set, ag.Member{Replica: name})
 		g.Snapshot.Replicas = append(g.Snapshot.Replicas, ag.Replica{
-			Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Pod: ag.Pod{Exists: true}, Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
-			Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Sequence: 5, RequiredToCommit: 1, Configured: slices.Clone(configured), Databases: copies},
+			Name:    name,
+			Ordinal: i,
+			Mode:    ag.ModeSynchronous,
+			Pod:     ag.Pod{Exists: true},
+			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+			Local: ag.Local{
+				Reach:            ag.ReachOK,
+				Role:             ag.RoleSecondary,
+				Sequence:         5,
+				RequiredToCommit: 1,
+				Configured:       slices.Clone(configured),
+				Databases:        copies,
+			},
 			Remote: &ag.Remote{Connected: true, Databases: slices.Clone(copies)},
 		})
 	}
@@ -55,7 +71,8 @@ func witnessSecond(g *scaling.Group) {
 // removeLast takes the highest replica out of the record and the primary's configuration.
 func removeLast(g *scaling.Group) {
 	n := len(g.Snapshot.Replicas) - 1
-	g.Authority.Rule.Set, g.Primary.Local.Configured, at(g, n).Remote = g.Authority.Rule.Set[:n], g.Primary.Local.Configured[:n], nil
+	g.Authority.Rule.Set, g.Primary.Local.Configured, at(g, n).Remote = g.Authority.Rule.Set[:n],
+		g.Primary.Local.Configured[:n], nil
 }
 
 func TestNext(t *testing.T) {
@@ -78,52 +95,272 @@ func TestNext(t *testing.T) {
 		step    scaling.Step
 		blocked string
 	}{
-		"none leaves":       {n: 3, stay: 3, change: func(G) {}, replica: "", step: scaling.Wait, blocked: ""},
-		"the highest first": {n: 3, stay: 1, change: func(G) {}, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
-		"a dead one first":  {n: 3, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
-		"the primary first": {n: 3, stay: 1, change: func(g G) {
-			g.Primary = at(g, 1)
-			g.Authority.Holder.Replica = "g-1"
-		}, replica: "g-1", step: scaling.SwitchOver, blocked: ""},
-		"readers first": {n: 3, stay: 2, change: func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary }, replica: "g-2", step: scaling.Unlabel, blocked: ""},
-		"recorded":      {n: 3, stay: 2, change: func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous }, replica: "g-2", step: scaling.LeaveRule, blocked: ""},
-		"not recorded": {n: 3, stay: 2, change: func(g G) {
-			g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous
-			g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
-		}, replica: "g-2", step: scaling.Remove, blocked: ""},
-		"removed":                  {n: 3, stay: 2, change: removeLast, replica: "g-2", step: scaling.DropGroup, blocked: ""},
-		"removed and dead":         {n: 3, stay: 2, change: func(g G) { removeLast(g); died(g, 2) }, replica: "g-2", step: scaling.Release, blocked: ""},
-		"no primary":               {n: 3, stay: 2, change: func(g G) { g.Primary = nil }, replica: "g-2", step: scaling.Wait, blocked: ""},
-		"paused":                   {n: 3, stay: 2, change: func(g G) { g.Policy.Paused = true }, replica: "g-2", step: scaling.Wait, blocked: "resume g"},
-		"not fenced":               {n: 3, stay: 2, change: func(g G) { g.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} }, replica: "g-2", step: scaling.Wait, blocked: ""},
-		"may hold more":            {n: 3, stay: 2, change: func(g G) { g.Authority.Notes.MayHoldMore = []string{"g-2"} }, replica: "g-2", step: scaling.Wait, blocked: "reinit g g-2"},
-		"a database outside":       {n: 3, stay: 2, change: outside(ag.DatabaseOnline), replica: "g-2", step: scaling.Wait, blocked: "database own"},
-		"an ignored database":      {n: 3, stay: 2, change: func(g G) { outside(ag.DatabaseOnline)(g); g.Policy.IgnoredDatabases = []string{"o*"} }, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
-		"a last certificate":       {n: 3, stay: 2, change: certificate("g-2"), replica: "g-2", step: scaling.Wait, blocked: "last copy of certificate"},
-		"its other holder leaves":  {n: 3, stay: 1, change: certificate("g-1", "g-2"), replica: "g-2", step: scaling.Wait, blocked: "last copy of certificate"},
-		"its other holder stays":   {n: 3, stay: 2, change: certificate("g-1", "g-2"), replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
-		"a leftover copy":          {n: 3, stay: 2, change: outside(ag.DatabaseRestoring), replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
-		"backups in the spool":     {n: 3, stay: 2, change: spool, replica: "g-2", step: scaling.Wait, blocked: "upload the backups"},
-		"fenced, with backups":     {n: 3, stay: 2, change: func(g G) { spool(g); died(g, 2); at(g, 2).Fenced = true }, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
-		"one that stays is behind": {n: 3, stay: 2, change: func(g G) { at(g, 1).Remote.Databases[0].Sync = ag.SyncSynchronizing }, replica: "g-2", step: scaling.Wait, blocked: ""},
-		"one that stays has died":  {n: 3, stay: 2, change: func(g G) { died(g, 1) }, replica: "g-2", step: scaling.Wait, blocked: "waiting for g-1"},
-		"one that stays is fenced": {n: 3, stay: 2, change: func(g G) { at(g, 1).Fenced = true }, replica: "g-2", step: scaling.Wait, blocked: "fence off g g-1"},
-		"no quorum":                {n: 3, stay: 1, change: func(g G) { died(g, 1); died(g, 2) }, replica: "g-2", step: scaling.Wait, blocked: "needs 2 of 3"},
-		"the dead half of a pair":  {n: 2, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
-		"dead beside a witness": {n: 3, stay: 1, change: func(g G) {
-			g.Primary.Local.Configured[2].Mode = ag.ModeConfigurationOnly
-			g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
-			died(g, 1)
-		}, replica: "g-1", step: scaling.Wait, blocked: "the witness must be removed first"},
-		"a witness beside the primary alone": {n: 2, stay: 1, change: witnessSecond, replica: "g-1", step: scaling.Wait, blocked: "add a SynchronousCommit replica"},
-		"a witness before a higher replica":  {n: 3, stay: 1, change: witnessSecond, replica: "g-1", step: scaling.Remove, blocked: ""},
-		"its removal is not committed":       {n: 3, stay: 2, change: func(g G) { removeLast(g); g.Primary.Local.CommitPendingFor = time.Second }, replica: "g-2", step: scaling.Wait, blocked: ""},
-		"a pair without a Lease":             {n: 2, stay: 1, change: func(g G) { g.Policy.External = false }, replica: "g-1", step: scaling.LowerRequired, blocked: ""},
-		"a pair with a manager 0.1.0":        {n: 2, stay: 1, change: func(g G) { g.Primary.Manager.Level = 0 }, replica: "g-1", step: scaling.Wait, blocked: "restart g g-0"},
+		"none leaves": {n: 3, stay: 3, change: func(G) {}, replica: "", step: scaling.Wait, blocked: ""},
+		"the highest first": {
+			n:       3,
+			stay:    1,
+			change:  func(G) {},
+			replica: "g-2",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"a dead one first": {
+			n:       3,
+			stay:    1,
+			change:  func(g G) { died(g, 1) },
+			replica: "g-1",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"the primary first": {
+			n:    3,
+			stay: 1,
+			change: func(g G) {
+				g.Primary = at(g, 1)
+				g.Authority.Holder.Replica = "g-1"
+			},
+			replica: "g-1",
+			step:    scaling.SwitchOver,
+			blocked: "",
+		},
+		"readers first": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary },
+			replica: "g-2",
+			step:    scaling.Unlabel,
+			blocked: "",
+		},
+		"recorded": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous },
+			replica: "g-2",
+			step:    scaling.LeaveRule,
+			blocked: "",
+		},
+		"not recorded": {
+			n:    3,
+			stay: 2,
+			change: func(g G) {
+				g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous
+				g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
+			},
+			replica: "g-2",
+			step:    scaling.Remove,
+			blocked: "",
+		},
+		"removed": {
+			n:       3,
+			stay:    2,
+			change:  removeLast,
+			replica: "g-2",
+			step:    scaling.DropGroup,
+			blocked: "",
+		},
+		"removed and dead": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { removeLast(g); died(g, 2) },
+			replica: "g-2",
+			step:    scaling.Release,
+			blocked: "",
+		},
+		"no primary": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { g.Primary = nil },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "",
+		},
+		"paused": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { g.Policy.Paused = true },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "resume g",
+		},
+		"not fenced": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { g.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "",
+		},
+		"may hold more": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { g.Authority.Notes.MayHoldMore = []string{"g-2"} },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "reinit g g-2",
+		},
+		"a database outside": {
+			n:       3,
+			stay:    2,
+			change:  outside(ag.DatabaseOnline),
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "database own",
+		},
+		"an ignored database": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { outside(ag.DatabaseOnline)(g); g.Policy.IgnoredDatabases = []string{"o*"} },
+			replica: "g-2",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"a last certificate": {
+			n:       3,
+			stay:    2,
+			change:  certificate("g-2"),
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "last copy of certificate",
+		},
+		"its other holder leaves": {
+			n:       3,
+			stay:    1,
+			change:  certificate("g-1", "g-2"),
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "last copy of certificate",
+		},
+		"its other holder stays": {
+			n:       3,
+			stay:    2,
+			change:  certificate("g-1", "g-2"),
+			replica: "g-2",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"a leftover copy": {
+			n:       3,
+			stay:    2,
+			change:  outside(ag.DatabaseRestoring),
+			replica: "g-2",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"backups in the spool": {
+			n:       3,
+			stay:    2,
+			change:  spool,
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "upload the backups",
+		},
+		"fenced, with backups": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { spool(g); died(g, 2); at(g, 2).Fenced = true },
+			replica: "g-2",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"one that stays is behind": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { at(g, 1).Remote.Databases[0].Sync = ag.SyncSynchronizing },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "",
+		},
+		"one that stays has died": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { died(g, 1) },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "waiting for g-1",
+		},
+		"one that stays is fenced": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { at(g, 1).Fenced = true },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "fence off g g-1",
+		},
+		"no quorum": {
+			n:       3,
+			stay:    1,
+			change:  func(g G) { died(g, 1); died(g, 2) },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "needs 2 of 3",
+		},
+		"the dead half of a pair": {
+			n:       2,
+			stay:    1,
+			change:  func(g G) { died(g, 1) },
+			replica: "g-1",
+			step:    scaling.MakeAsynchronous,
+			blocked: "",
+		},
+		"dead beside a witness": {
+			n:    3,
+			stay: 1,
+			change: func(g G) {
+				g.Primary.Local.Configured[2].Mode = ag.ModeConfigurationOnly
+				g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
+				died(g, 1)
+			},
+			replica: "g-1",
+			step:    scaling.Wait,
+			blocked: "the witness must be removed first",
+		},
+		"a witness beside the primary alone": {
+			n:       2,
+			stay:    1,
+			change:  witnessSecond,
+			replica: "g-1",
+			step:    scaling.Wait,
+			blocked: "add a SynchronousCommit replica",
+		},
+		"a witness before a higher replica": {
+			n:       3,
+			stay:    1,
+			change:  witnessSecond,
+			replica: "g-1",
+			step:    scaling.Remove,
+			blocked: "",
+		},
+		"its removal is not committed": {
+			n:       3,
+			stay:    2,
+			change:  func(g G) { removeLast(g); g.Primary.Local.CommitPendingFor = time.Second },
+			replica: "g-2",
+			step:    scaling.Wait,
+			blocked: "",
+		},
+		"a pair without a Lease": {
+			n:       2,
+			stay:    1,
+			change:  func(g G) { g.Policy.External = false },
+			replica: "g-1",
+			step:    scaling.LowerRequired,
+			blocked: "",
+		},
+		"a pair with a manager 0.1.0": {
+			n:       2,
+			stay:    1,
+			change:  func(g G) { g.Primary.Manager.Level = 0 },
+			replica: "g-1",
+			step:    scaling.Wait,
+			blocked: "restart g g-0",
+		},
 	} {
 		g := group(c.n, c.stay)
 		c.change(g)
-		if x := g.Next(); x.Replica != c.replica || x.Step != c.step || x.Blocked != (c.blocked != "") || !strings.Contains(x.Text, c.blocked) {
+		if x := g.Next(); x.Replica != c.replica ||
+			x.Step != c.step ||
+			x.Blocked != (c.blocked != "") ||
+			!strings.Contains(x.Text, c.blocked) {
 			t.Errorf("%s: %+v", name, x)
 		}
 	}
@@ -145,26 +382,36 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 	}{
 		"by the primary": {change: func(*scaling.Group) {}, want: 4},
 		"by the Lease":   {change: func(g *scaling.Group) { g.Primary = nil }, want: 4},
-		"by the newest of all": {change: func(g *scaling.Group) {
-			g.Primary = nil
-			g.Authority = ag.Authority{}
-		}, want: 4},
-		"not while one is missing": {change: func(g *scaling.Group) {
-			g.Primary = nil
-			g.Authority = ag.Authority{}
-			died(g, 0)
-		}, want: 2},
-		"not by an outdated volume": {change: func(g *scaling.Group) {
-			g.Primary = nil
-			g.Authority = ag.Authority{}
-			at(g, 0).Local.Sequence, at(g, 0).Local.Configured = 8, at(g, 0).Local.Configured[:1]
-		}, want: 2},
+		"by the newest of all": {
+			change: func(g *scaling.Group) {
+				g.Primary = nil
+				g.Authority = ag.Authority{}
+			},
+			want: 4,
+		},
+		"not while one is missing": {
+			change: func(g *scaling.Group) {
+				g.Primary = nil
+				g.Authority = ag.Authority{}
+				died(g, 0)
+			},
+			want: 2,
+		},
+		"not by an outdated volume": {
+			change: func(g *scaling.Group) {
+				g.Primary = nil
+				g.Authority = ag.Authority{}
+				at(g, 0).Local.Sequence, at(g, 0).Local.Configured = 8, at(g, 0).Local.Configured[:1]
+			},
+			want: 2,
+		},
 	} {
 		g := group(4, 4)
 		shorten(g, 2)
 		c.change(g)
 		known := g.Known()
-		if last := known[len(known)-1]; len(known) != c.want || (c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8})) {
+		if last := known[len(known)-1]; len(known) != c.want ||
+			(c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8})) {
 			t.Errorf("%s: %+v", name, known)
 		}
 	}
@@ -221,12 +468,21 @@ func TestStandsIn(t *testing.T) {
 		"one that stays has died":  {change: func(g G) { died(g, 1) }, want: true},
 		"no quorum":                {change: func(g G) { died(g, 1); died(g, 2) }, want: false},
 		"half of a pair has died":  {change: func(g G) { pair(g); died(g, 1) }, want: false},
-		"and commits need none":    {change: func(g G) { pair(g); died(g, 1); g.Primary.Local.RequiredToCommit = 0 }, want: true},
+		"and commits need none": {
+			change: func(g G) { pair(g); died(g, 1); g.Primary.Local.RequiredToCommit = 0 },
+			want:   true,
+		},
 		"half of a pair will stop": {change: func(g G) { pair(g); at(g, 1).Pod.Terminating = true }, want: true},
-		"a change is pending":      {change: func(g G) { died(g, 1); g.Primary.Local.CommitPendingFor = time.Second }, want: false},
-		"it has died too":          {change: func(g G) { died(g, 1); died(g, 3) }, want: false},
-		"it was never synchronous": {change: func(g G) { died(g, 1); at(g, 3).Mode = ag.ModeAsynchronous }, want: false},
-		"it is out of the group":   {change: func(g G) { died(g, 1); removeLast(g) }, want: false},
+		"a change is pending": {
+			change: func(g G) { died(g, 1); g.Primary.Local.CommitPendingFor = time.Second },
+			want:   false,
+		},
+		"it has died too": {change: func(g G) { died(g, 1); died(g, 3) }, want: false},
+		"it was never synchronous": {
+			change: func(g G) { died(g, 1); at(g, 3).Mode = ag.ModeAsynchronous },
+			want:   false,
+		},
+		"it is out of the group": {change: func(g G) { died(g, 1); removeLast(g) }, want: false},
 	} {
 		g := group(4, 3)
 		g.Primary.Local.Configured[3].Mode = ag.ModeAsynchronous

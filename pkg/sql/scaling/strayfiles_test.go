@@ -22,7 +22,10 @@ func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
 	}{
 		"an ignored database": {change: func(*scaling.Group) {}, waits: true},
 		"SQL Server is down":  {change: func(g *scaling.Group) { died(g, 2) }, waits: true},
-		"consent for g-1":     {change: func(g *scaling.Group) { g.Policy.Replicas[1].MayLoseFiles = true }, waits: true},
+		"consent for g-1": {
+			change: func(g *scaling.Group) { g.Policy.Replicas[1].MayLoseFiles = true },
+			waits:  true,
+		},
 		"with the consent":    {change: func(g *scaling.Group) { g.Policy.Replicas[2].MayLoseFiles = true }},
 		"no stray files":      {change: func(g *scaling.Group) { at(g, 2).Manager.StrayFiles = nil }},
 		"only grouped copies": {change: func(g *scaling.Group) { at(g, 2).Local.UserDatabases[0].Grouped = true }},

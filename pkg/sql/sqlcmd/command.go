@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// isCommand reports whether a line without spaces around it is for sqlcmd and not for the server. EXIT and QUIT need no colon,
-// as in scripts for osql.
+// isCommand reports whether a line without spaces around it is for sqlcmd and not for the server. EXIT and QUIT need no
+// colon, as in scripts for osql.
 func isCommand(line string) bool {
 	if strings.HasPrefix(line, ":") {
 		return !strings.HasPrefix(line, "::")
@@ -96,7 +96,8 @@ func (r *Reader) command(line string, within []string) error {
 	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", word)
 }
 
-// exit ends the script. Without parentheses it drops the open batch. With them it sends that batch with the query at its end.
+// exit ends the script. Without parentheses it drops the open batch. With them it sends that batch with
+// the query at its end.
 func (r *Reader) exit(parentheses string) error {
 	if parentheses != "" {
 		query, closed := strings.CutSuffix(parentheses[1:], ")")

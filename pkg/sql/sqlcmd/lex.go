@@ -34,8 +34,8 @@ func GoLine(line string) (count int, err error) {
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
 }
 
-// Go is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO; they are returned,
-// and belong to the batch that it ends.
+// Go is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO; they are
+// returned, and belong to the batch that it ends.
 func (s State) Go(line string) (comments string, count int, err error) {
 	for i := 0; i < len(line) && (s.InCode() || s.kind == comment); {
 		next, n := s.step(line[i:])
@@ -81,8 +81,8 @@ const (
 // ends holds the closing byte of each kind of quotation.
 const ends = "\x00'\"]"
 
-// State is the lexer's state at the end of a text: in code, or inside a string, a quoted name or a comment. The zero value
-// is code.
+// State is the lexer's state at the end of a text: in code, or inside a string, a quoted name or a
+// comment. The zero value is code.
 type State struct {
 	kind  kind
 	depth int // of nested comments

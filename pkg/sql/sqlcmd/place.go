@@ -13,8 +13,8 @@ type Place struct {
 
 func (p Place) String() string { return fmt.Sprintf("%s, line %d", p.File, p.Line) }
 
-// Places says where each line of a batch stands. The server counts the lines of the batch, which lacks the script's commands
-// and can have parts of several files.
+// Places says where each line of a batch stands. The server counts the lines of the batch, which lacks the script's
+// commands and can have parts of several files.
 type Places struct {
 	runs  []run
 	lines int
@@ -43,7 +43,8 @@ func (p Places) First() Place { return p.first }
 // Last returns the last line of the batch.
 func (p Places) Last() Place { return p.Of(p.lines) }
 
-// Of returns the place of a line of the batch, counted from 1. For a line that the batch does not have, it returns the first.
+// Of returns the place of a line of the batch, counted from 1. For a line that the batch does not have,
+// it returns the first.
 func (p Places) Of(line int) Place {
 	if line < 1 || line > p.lines {
 		return p.first

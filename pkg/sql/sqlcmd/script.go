@@ -47,13 +47,16 @@ type Source struct {
 
 // Text returns a script that is in memory.
 func Text(path, text string) Source {
-	return Source{Path: path, Lines: func(yield func(string, error) bool) {
-		for line := range strings.Lines(text) {
-			if !yield(line, nil) {
-				return
+	return Source{
+		Path: path,
+		Lines: func(yield func(string, error) bool) {
+			for line := range strings.Lines(text) {
+				if !yield(line, nil) {
+					return
+				}
 			}
-		}
-	}}
+		},
+	}
 }
 
 // Reader reads the scripts of one session, once.
@@ -84,9 +87,9 @@ type Reader struct {
 	unknownAt Place
 }
 
-// Each hands the batches of some scripts to take while it reads them. The end of a script ends a batch. An error of take stops
-// the reading, and is returned as it is. Without take, Each only checks the scripts and keeps no text. A script is valid only
-// if Each has reached its end without an error.
+// Each hands the batches of some scripts to take while it reads them. The end of a script ends a batch. An error of
+// take stops the reading, and is returned as it is. Without take, Each only checks the scripts and keeps no text. A
+// script is valid only if Each has reached its end without an error.
 func (r *Reader) Each(take func(Batch, Places) error, scripts ...Source) error {
 	r.take = take
 	for _, s := range scripts {
@@ -211,7 +214,11 @@ func (r *Reader) add(text string) error {
 	if r.MostBatch > 0 {
 		r.size += wideSize(text)
 		if r.size > r.MostBatch {
-			return &Error{Place: cmp.Or(r.places.first, r.at), Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at)}
+			return &Error{
+				Place: cmp.Or(r.places.first, r.at),
+				Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, "+
+					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at),
+			}
 		}
 	}
 	if r.take != nil {

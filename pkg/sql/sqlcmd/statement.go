@@ -6,15 +6,17 @@ import (
 	"unicode"
 )
 
-// Incomplete reports whether a text that ends with a semicolon is only part of a statement: it is inside BEGIN and END, or
-// in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following lines
-// would run outside their condition or procedure.
+// Incomplete reports whether a text that ends with a semicolon is only part of a statement: it is inside BEGIN and END,
+// or in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following
+// lines would run outside their condition or procedure.
 func Incomplete(text string) bool {
 	w := words(text)
 	if len(w) > 3 && w[0] == "CREATE" && w[1] == "OR" && w[2] == "ALTER" {
 		w = w[2:]
 	}
-	if len(w) > 1 && (w[0] == "CREATE" || w[0] == "ALTER") && slices.Contains([]string{"PROC", "PROCEDURE", "FUNCTION", "TRIGGER"}, w[1]) {
+	if len(w) > 1 &&
+		(w[0] == "CREATE" || w[0] == "ALTER") &&
+		slices.Contains([]string{"PROC", "PROCEDURE", "FUNCTION", "TRIGGER"}, w[1]) {
 		return true
 	}
 	open := 0
@@ -24,7 +26,9 @@ func Incomplete(text string) bool {
 			next = w[i+1]
 		}
 		switch {
-		case word == "CASE", word == "BEGIN" && !slices.Contains([]string{"TRAN", "TRANSACTION", "DISTRIBUTED", "DIALOG", "CONVERSATION"}, next):
+		case word == "CASE",
+			word == "BEGIN" &&
+				!slices.Contains([]string{"TRAN", "TRANSACTION", "DISTRIBUTED", "DIALOG", "CONVERSATION"}, next):
 			open++
 		case word == "END" && next != "CONVERSATION" && open > 0:
 			open--

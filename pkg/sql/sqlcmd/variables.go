@@ -16,7 +16,8 @@ var (
 
 // Variables holds the scripting variables of sqlcmd. Their names are case-insensitive.
 type Variables struct {
-	// Most limits the bytes that all references together insert; 0 is no limit. A few lines can double a value again and again.
+	// Most limits the bytes that all references together insert; 0 is no limit. A few lines can double a
+	// value again and again.
 	Most     int
 	inserted int
 	// Off makes $( plain text everywhere.
@@ -53,8 +54,8 @@ func (v *Variables) Set(n, value string) error {
 	return nil
 }
 
-// Define handles the arguments of :setvar: a name and a value, which needs double quotes if it contains spaces. Without a
-// value it removes the variable.
+// Define handles the arguments of :setvar: a name and a value, which needs double quotes if it contains spaces. Without
+// a value it removes the variable.
 func (v *Variables) Define(text string) error {
 	n, value := cut(text)
 	if value == "" {
@@ -134,8 +135,8 @@ func referenceAt(text string) []string {
 	return reference.FindStringSubmatch(text)
 }
 
-// Expand replaces the variable references in a text that begins in state s. It keeps references to undefined variables, and
-// returns the first such name outside comments.
+// Expand replaces the variable references in a text that begins in state s. It keeps references to undefined variables,
+// and returns the first such name outside comments.
 func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 	if v.Off || !strings.Contains(text, "$(") {
 		return text, ""

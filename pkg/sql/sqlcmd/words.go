@@ -40,7 +40,8 @@ func Words(text string) iter.Seq[Word] {
 	}
 }
 
-// wordAt returns the word with which a text begins, and its size in the text; 0 if there is none. The first byte leads to next.
+// wordAt returns the word with which a text begins, and its size in the text; 0 if there is none. The
+// first byte leads to next.
 func wordAt(text string, next State) (w Word, size int) {
 	if next.kind == bracket || next.kind == double {
 		end := string(ends[next.kind])

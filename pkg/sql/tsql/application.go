@@ -23,8 +23,8 @@ LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id
 WHERE p.name = ` + Literal(name))
 }
 
-// CreateApplicationLogin makes a login whose password does not expire: no service may stop after 90 days. With a SID, in
-// hexadecimal digits, it is the one that databases know already.
+// CreateApplicationLogin makes a login whose password does not expire: no service may stop after 90 days. With a SID,
+// in hexadecimal digits, it is the one that databases know already.
 func CreateApplicationLogin(name, password, sid string) Secret {
 	with := "PASSWORD = " + Literal(password)
 	if sid != "" {
@@ -72,7 +72,9 @@ func DatabaseUser(database, login string, sid []byte) string {
   CASE WHEN p.principal_id = 1 THEN 1 ELSE 0 END AS is_owner,
   CASE WHEN p.sid = `+Binary(sid)+` THEN 1 ELSE 0 END AS is_mapped,
   CASE WHEN p.type = 'S' AND p.authentication_type = 1 AND s.sid IS NULL THEN 1 ELSE 0 END AS is_orphan,
-  CASE WHEN EXISTS (SELECT 1 FROM `+in+`database_permissions AS g WHERE g.grantee_principal_id = p.principal_id AND (g.permission_name <> N'CONNECT' OR g.state <> 'G'))
+  CASE WHEN EXISTS (SELECT 1 FROM `+
+			in+
+			`database_permissions AS g WHERE g.grantee_principal_id = p.principal_id AND (g.permission_name <> N'CONNECT' OR g.state <> 'G'))
     THEN 1 ELSE 0 END AS is_permitted
 FROM `+in+`database_principals AS p
 LEFT JOIN sys.server_principals AS s ON s.sid = p.sid
@@ -84,11 +86,13 @@ JOIN `+in+`database_principals AS r ON r.principal_id = x.role_principal_id
 JOIN `+in+`database_principals AS m ON m.principal_id = x.member_principal_id`)
 }
 
-// SpelledRoles reads how a database spells roles, in one result set for each; it has no row where there is no such role.
+// SpelledRoles reads how a database spells roles, in one result set for each; it has no row where there
+// is no such role.
 func SpelledRoles(database string, roles []string) string {
 	all := make([]string, len(roles))
 	for i, role := range roles {
-		all[i] = "SELECT name AS role_name FROM " + Ident(database) + ".sys.database_principals WHERE type = 'R' AND name = " + Literal(role)
+		all[i] = "SELECT name AS role_name FROM " + Ident(database) +
+			".sys.database_principals WHERE type = 'R' AND name = " + Literal(role)
 	}
 	return batch(all...)
 }

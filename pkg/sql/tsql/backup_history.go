@@ -25,7 +25,8 @@ WHERE `+userDatabases+` AND b.type = 'D' AND b.is_damaged = 0
   AND UPPER(b.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
   AND (d.replica_id IS NOT NULL OR DATEDIFF(second, d.create_date, b.backup_finish_date) >= 0)
   AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = b.media_set_id
-    AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+Literal("%"+JoiningFile+"________T______.bak")+lost+`))
+    AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+
+		Literal("%"+JoiningFile+"________T______.bak")+lost+`))
 GROUP BY d.name, b.family_guid
 ORDER BY d.name`)
 }

@@ -8,13 +8,16 @@ type BackupSurvey struct {
 	Progress bool
 }
 
-// logStats joins the log l to each database d that is online, and begins the WHERE. One with SINGLE_USER is left out: while it
-// is in use, it would end the reading of all. The function can run before the WHERE, so it gets master in the place of those.
+// logStats joins the log l to each database d that is online, and begins the WHERE. One with SINGLE_USER
+// is left out: while it is in use, it would end the reading of all. The function can run before the
+// WHERE, so it gets master in the place of those.
 const logStats = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
 WHERE d.state = 0 AND d.user_access <> 1`
 
-// SurveyForBackups reads what decides about backups, in three result sets: databases, their files, and their transaction logs.
-// The logs come last, so that a database that refuses that reading does not hide the others. With Grouped, [unjoinedSeedings] follow.
+// SurveyForBackups reads what decides about backups, in three result sets: databases, their files, and
+// their transaction logs.
+// The logs come last, so that a database that refuses that reading does not hide the others. With Grouped,
+// [unjoinedSeedings] follow.
 func SurveyForBackups(s BackupSurvey) string {
 	which := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
 	if !s.Grouped {
@@ -29,9 +32,11 @@ func SurveyForBackups(s BackupSurvey) string {
 		seedings = unjoinedSeedings()
 	}
 	if s.Progress {
-		progress = "SELECT r.database_id, CONVERT(int, r.percent_complete) AS done FROM sys.dm_exec_requests AS r WHERE r.command = N'BACKUP DATABASE'"
+		progress = "SELECT r.database_id, CONVERT(int, r.percent_complete) AS done FROM sys.dm_exec_requests AS r " +
+			"WHERE r.command = N'BACKUP DATABASE'"
 	}
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
+	return batch("SET NOCOUNT ON", boundedWaits,
+		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,
   DATEDIFF(minute, GETUTCDATE(), GETDATE()) AS utc_offset,
   CASE WHEN N'a' = N'A' THEN 1 ELSE 0 END AS ignores_case,
@@ -50,7 +55,8 @@ FROM sys.databases AS d
 `+logStats+` AND `+which+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
 }
 
-// unjoinedSeedings has a row for each seeding from this server to a connected replica whose copy does not follow yet (FG 3.8).
+// unjoinedSeedings has a row for each seeding from this server to a connected replica whose copy does not
+// follow yet (FG 3.8).
 // left_bytes and rate are NULL once the transfer has ended.
 func unjoinedSeedings() string {
 	return `SELECT d.database_id,
@@ -67,7 +73,8 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
 }
 
 // TermStart reads, on a primary, what each open database of the group still shows of the promotion. It leaves out
-// first_recovery_fork_guid, which is not documented to be the parent of the current fork; the first log backup shows that one.
+// first_recovery_fork_guid, which is not documented to be the parent of the current fork; the first log
+// backup shows that one.
 func TermStart() string {
 	return batch(boundedWaits, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
@@ -79,9 +86,9 @@ JOIN sys.dm_hadr_database_replica_states AS s ON s.database_id = d.database_id A
 ORDER BY d.name`)
 }
 
-// ForeignBackups reads what other software has backed up on this server: for each database one row for the log backups of the
-// last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups of the login own
-// and of a database that joins, copy-only backups, which break no chain, and the rows that RESTORE adds.
+// ForeignBackups reads what other software has backed up on this server: for each database one row for the log backups
+// of the last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups of
+// the login own and of a database that joins, copy-only backups, which break no chain, and the rows that RESTORE adds.
 func ForeignBackups(own string) string {
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT b.database_name AS name,
   `+guidText("b.family_guid")+` AS family,

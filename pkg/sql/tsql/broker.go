@@ -3,8 +3,9 @@ package tsql
 // BrokerOn is a column of [BackupRecord] and [Identities]: whether Service Broker is on.
 const BrokerOn = "broker"
 
-// EnableBroker turns Service Broker on with its identifier and conversations, and ends other sessions in the database. It is refused
-// in a group (1468), and while another database has it on with that identifier (9772). See section 9.6 of the facts.
+// EnableBroker turns Service Broker on with its identifier and conversations, and ends other sessions in
+// the database. It is refused in a group (1468), and while another database has it on with that
+// identifier (9772). See section 9.6 of the facts.
 func EnableBroker(name string) string { return batch(switchBroker(name, true)) }
 
 // DisableBroker turns Service Broker off, if it is on.
@@ -17,7 +18,8 @@ func switchBroker(name string, on bool) string {
 		was = "0"
 		option = "ENABLE_BROKER"
 	}
-	return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND d.is_broker_enabled = "+was+")",
+	return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
+		") AND d.is_broker_enabled = "+was+")",
 		set(name, option+endingSessions))
 }
 

@@ -16,8 +16,9 @@ func CreateMasterKey(password string) string {
 // CreateCertificate makes a server's own endpoint certificate where the name is
 // free; its private key never leaves the server (FG 2.2, a certificate a replica).
 func CreateCertificate(name, subject string, start, expiry time.Time) string {
-	return when(noCertificate(name), fmt.Sprintf("CREATE CERTIFICATE %s WITH SUBJECT = %s, START_DATE = %s, EXPIRY_DATE = %s",
-		Ident(name), Literal(subject), date(start), date(expiry))) + ";"
+	return when(noCertificate(name),
+		fmt.Sprintf("CREATE CERTIFICATE %s WITH SUBJECT = %s, START_DATE = %s, EXPIRY_DATE = %s",
+			Ident(name), Literal(subject), date(start), date(expiry))) + ";"
 }
 
 // ExportedColumn names the column of [ExportCertificate].

@@ -9,8 +9,8 @@ const (
 	SessionHost  = "host"
 )
 
-// ClientSessions lists the sessions of applications, people and job steps. It leaves out those of the operator, of the instance
-// managers, and of SQL Server's own services.
+// ClientSessions lists the sessions of applications, people and job steps. It leaves out those of the operator, of the
+// instance managers, and of SQL Server's own services.
 func ClientSessions() string {
 	return batch(`SELECT s.session_id, s.original_login_name AS login, s.host_name AS host
 FROM sys.dm_exec_sessions AS s
@@ -18,5 +18,6 @@ WHERE s.is_user_process = 1 AND s.session_id <> @@SPID AND (s.program_name IS NU
   OR s.program_name NOT LIKE N'kubectl-mssql%' AND s.program_name NOT LIKE N'SQLAgent - %' AND s.program_name <> N'SQLServerCEIP')`)
 }
 
-// EndSession rolls back a session's transaction and closes its connection. The session is listed until the rollback has ended.
+// EndSession rolls back a session's transaction and closes its connection. The session is listed until
+// the rollback has ended.
 func EndSession(id int64) string { return batch("KILL " + strconv.FormatInt(id, 10)) }

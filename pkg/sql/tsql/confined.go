@@ -27,10 +27,12 @@ const (
 // EnterDatabase makes a database the current one, and reads whether that has worked for a user database, whether it is
 // TRUSTWORTHY, its owner on this server, and one of its enabled DDL triggers. It runs no code of the database.
 func EnterDatabase(name string) string {
-	return batch("USE "+Ident(name), `SELECT CASE WHEN d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`) THEN 1 ELSE 0 END AS entered,
+	return batch("USE "+Ident(name),
+		`SELECT CASE WHEN d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`) THEN 1 ELSE 0 END AS entered,
   d.is_trustworthy_on AS trustworthy,
   SUSER_SNAME(d.owner_sid) AS owner_name,
-  (SELECT MIN(t.name) FROM `+Ident(name)+`.sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0) AS trigger_name
+  (SELECT MIN(t.name) FROM `+Ident(name)+
+			`.sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0) AS trigger_name
 FROM sys.databases AS d
 WHERE d.database_id = DB_ID()`)
 }
@@ -38,7 +40,8 @@ WHERE d.database_id = DB_ID()`)
 // BecomeOwner gives up, for the rest of the session, all rights but those of the owner inside the current database.
 func BecomeOwner() string { return batch("EXECUTE AS USER = N'dbo' WITH NO REVERT") }
 
-// OwnerTrigger reads, as [EnteredTrigger], one of the enabled DDL triggers that [OwnDatabase] would run; NULL if there is none.
+// OwnerTrigger reads, as [EnteredTrigger], one of the enabled DDL triggers that [OwnDatabase] would run;
+// NULL if there is none.
 // It runs no code of the database.
 func OwnerTrigger(database string) string {
 	return batch(`SELECT MIN(t.name) AS trigger_name

@@ -1,7 +1,8 @@
 package tsql
 
 // Statements about contained groups. The instance manager also logs in with the database GROUP_master, and there sends
-// ManagerLogin, ServerLogins, CreateLogin, ChangeLogin, ServerJobs, WriteJob and the statements about an application's login.
+// ManagerLogin, ServerLogins, CreateLogin, ChangeLogin, ServerJobs, WriteJob and the statements about an
+// application's login.
 
 func containment(g Group) []string {
 	switch {
@@ -18,11 +19,13 @@ const InsideColumn = "inside"
 
 // Inside reads whether the session is inside a contained group. Servers before 2022 lack the column.
 func Inside() string {
-	return batch("SELECT CASE WHEN s.contained_availability_group_id IS NULL THEN 0 ELSE 1 END AS inside FROM sys.dm_exec_sessions AS s WHERE s.session_id = @@SPID")
+	return batch("SELECT CASE WHEN s.contained_availability_group_id IS NULL THEN 0 ELSE 1 END AS inside FROM " +
+		"sys.dm_exec_sessions AS s WHERE s.session_id = @@SPID")
 }
 
-// UserSIDs lists, in the column sid, the users of a database that stand for a login, its owner among them. It reads the catalog only,
-// so that no code of the database runs.
+// UserSIDs lists, in the column sid, the users of a database that stand for a login, its owner among them. It reads the
+// catalog only, so that no code of the database runs.
 func UserSIDs(database string) string {
-	return batch("SET NOCOUNT ON", "SELECT p.sid FROM "+Ident(database)+".sys.database_principals AS p WHERE p.type <> 'R' AND p.sid IS NOT NULL")
+	return batch("SET NOCOUNT ON",
+		"SELECT p.sid FROM "+Ident(database)+".sys.database_principals AS p WHERE p.type <> 'R' AND p.sid IS NOT NULL")
 }

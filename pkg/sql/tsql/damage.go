@@ -3,8 +3,8 @@ package tsql
 // DamagedPagesColumn is the number of pages in the result of [DamagedPages].
 const DamagedPagesColumn = "pages"
 
-// DamagedPages counts, for each [DatabaseName], the pages that SQL Server could not read. Event types above 3 are pages that
-// have been restored, repaired or deallocated since (docs/contributing/statement-facts.md).
+// DamagedPages counts, for each [DatabaseName], the pages that SQL Server could not read. Event types above 3 are pages
+// that have been restored, repaired or deallocated since (docs/contributing/statement-facts.md).
 func DamagedPages() string {
 	return batch("SELECT d.name AS " + DatabaseName + ", COUNT(*) AS " + DamagedPagesColumn +
 		" FROM msdb.dbo.suspect_pages AS p JOIN sys.databases AS d ON d.database_id = p.database_id" +

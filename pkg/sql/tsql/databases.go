@@ -36,7 +36,8 @@ ORDER BY d.name`)
 // UnsavedColumn of [UnsavedLogs] is in megabytes.
 const UnsavedColumn = "unsaved"
 
-// UnsavedLogs lists the databases whose log is truncated only by a log backup, with what was written since the last one.
+// UnsavedLogs lists the databases whose log is truncated only by a log backup, with what was written
+// since the last one.
 func UnsavedLogs() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.log_since_last_log_backup_mb) AS unsaved
@@ -105,8 +106,10 @@ func CreateDatabase(group, name string, n NewDatabase) string {
 	if n.DataFolder != "" {
 		sum := sha256.Sum256([]byte(name))
 		file := "db_" + hex.EncodeToString(sum[:8])
-		create += " ON PRIMARY (NAME = " + Literal(file) + ", FILENAME = " + Literal(strings.TrimSuffix(n.DataFolder, "/")+"/"+file+".mdf") + ")" +
-			" LOG ON (NAME = " + Literal(file+"_log") + ", FILENAME = " + Literal(strings.TrimSuffix(n.LogFolder, "/")+"/"+file+"_log.ldf") + ")"
+		create += " ON PRIMARY (NAME = " + Literal(file) + ", FILENAME = " +
+			Literal(strings.TrimSuffix(n.DataFolder, "/")+"/"+file+".mdf") + ")" +
+			" LOG ON (NAME = " + Literal(file+"_log") + ", FILENAME = " +
+			Literal(strings.TrimSuffix(n.LogFolder, "/")+"/"+file+"_log.ldf") + ")"
 	}
 	if n.Collation != "" {
 		create += " COLLATE " + n.Collation
@@ -129,7 +132,8 @@ const UsersColumn = "users"
 
 // DatabaseUsers counts the sessions in a database that are not this program's.
 func DatabaseUsers(name string) string {
-	return batch("SELECT COUNT(*) AS users FROM sys.dm_exec_sessions AS s WHERE s.database_id = DB_ID(" + Literal(name) + ")" +
+	return batch("SELECT COUNT(*) AS users FROM sys.dm_exec_sessions AS s WHERE s.database_id = DB_ID(" +
+		Literal(name) + ")" +
 		" AND s.is_user_process = 1 AND (s.program_name IS NULL OR s.program_name NOT LIKE N'kubectl-mssql%')")
 }
 
@@ -138,9 +142,9 @@ func DropDatabase(group, name string) string {
 	return onPrimaryOf(group).Wrap(when("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
 }
 
-// DropLeftCopy drops, on a secondary, the copy that a deleted database has left there. A database that a person has restored
-// from a backup of it has the same family, and may be the last one: it is younger than the deletion, or it opens. Without a
-// copy to drop the batch is refused.
+// DropLeftCopy drops, on a secondary, the copy that a deleted database has left there. A database that a person has
+// restored from a backup of it has the same family, and may be the last one: it is younger than the deletion, or it
+// opens. Without a copy to drop the batch is refused.
 func DropLeftCopy(group string, d ag.RecordedDatabase) string {
 	return dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, d)
 }
@@ -155,10 +159,13 @@ func dropLeftCopy(g Guard, d ag.RecordedDatabase) string {
 		"DECLARE @left bit = 0",
 		when("EXISTS (SELECT 1 FROM sys.databases AS d"+
 			" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id"+
-			" WHERE d.name = "+Literal(d.Name)+" AND d.replica_id IS NULL AND CONVERT(nvarchar(36), f.family_guid) = "+Literal(d.Family)+
-			" AND DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), d.create_date) < CONVERT(datetime2, "+Time(d.DeletedAt)+"))",
+			" WHERE d.name = "+Literal(d.Name)+" AND d.replica_id IS NULL AND CONVERT(nvarchar(36), f.family_guid) = "+
+			Literal(d.Family)+
+			" AND DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), d.create_date) < CONVERT(datetime2, "+
+			Time(d.DeletedAt)+"))",
 			// 983: it was in a group. 927: it is RESTORING.
-			"BEGIN TRY\n  EXEC ("+Literal(Open(d.Name))+");\nEND TRY\nBEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"),
+			"BEGIN TRY\n  EXEC ("+Literal(Open(d.Name))+
+				");\nEND TRY\nBEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"),
 		when("@left = 0", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN"),
 		"DROP DATABASE "+Ident(d.Name))
 }

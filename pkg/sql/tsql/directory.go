@@ -2,7 +2,8 @@ package tsql
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// AccountSID reads the SID of a Windows account or group, which need not have a login, or NULL. SQL Server asks the directory for it.
+// AccountSID reads the SID of a Windows account or group, which need not have a login, or NULL. SQL
+// Server asks the directory for it.
 // Source: Microsoft, SUSER_SID.
 func AccountSID(name string) string {
 	return batch("SELECT SUSER_SID(" + Literal(name) + ", 0) AS sid")
@@ -10,18 +11,26 @@ func AccountSID(name string) string {
 
 // CreateWindowsLogin creates a login without rights, and fails unless the directory still has this SID for the name.
 func CreateWindowsLogin(name, sid string) Secret {
-	return CreateLogin(ag.Login{Name: name, Kind: ag.LoginWindows, SID: sid, Database: "master", Permissions: []ag.ServerPermission{connectSQL}})
+	return CreateLogin(ag.Login{
+		Name:        name,
+		Kind:        ag.LoginWindows,
+		SID:         sid,
+		Database:    "master",
+		Permissions: []ag.ServerPermission{connectSQL},
+	})
 }
 
 // OwnedBy reads the databases and jobs that a SID owns, in words. An owner need not have a login.
 // Source: Microsoft, sys.databases and dbo.sysjobs.
 func OwnedBy(sid []byte) string {
-	return batch("SELECT N'database ' + " + ofServer("name") + " AS name FROM sys.databases WHERE owner_sid = " + Binary(sid) +
+	return batch("SELECT N'database ' + " + ofServer("name") + " AS name FROM sys.databases WHERE owner_sid = " +
+		Binary(sid) +
 		"\nUNION ALL SELECT N'job ' + " + ofServer("name") + " FROM msdb.dbo.sysjobs WHERE owner_sid = " + Binary(sid))
 }
 
-// PowerfulDatabases reads the databases in which a user's rights can reach the server: the system databases, and those that are
-// TRUSTWORTHY and online. Source: Microsoft, sys.databases.
+// PowerfulDatabases reads the databases in which a user's rights can reach the server: the system databases, and those
+// that are TRUSTWORTHY and online. Source: Microsoft, sys.databases.
 func PowerfulDatabases() string {
-	return batch("SELECT name FROM sys.databases WHERE state = 0 AND (database_id <= 4 OR is_trustworthy_on = 1) ORDER BY database_id")
+	return batch("SELECT name FROM sys.databases WHERE state = 0 AND (database_id <= 4 OR is_trustworthy_on = 1) " +
+		"ORDER BY database_id")
 }

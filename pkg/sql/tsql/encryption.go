@@ -5,9 +5,11 @@ import (
 	"time"
 )
 
-// CreateEncryptionCertificate creates a certificate for TDE and backups. BACKUP refuses one that has expired, by default after a year.
+// CreateEncryptionCertificate creates a certificate for TDE and backups. BACKUP refuses one that has expired, by
+// default after a year.
 func CreateEncryptionCertificate(name string) string {
-	return CreateCertificate(name, "kubectl-mssql: databases and backups", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2999, 12, 31, 0, 0, 0, 0, time.UTC))
+	return CreateCertificate(name, "kubectl-mssql: databases and backups",
+		time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2999, 12, 31, 0, 0, 0, 0, time.UTC))
 }
 
 // Columns of [Keys], [EncryptorOf] and [EncryptionStates].
@@ -38,24 +40,30 @@ WHERE d.database_id > 4 AND d.source_database_id IS NULL
 ORDER BY d.name`)
 }
 
-// EncryptionLogin runs the statements about a database encryption key, so that a DDL trigger of that database gains no right on the
-// server. It is created for each statement, with a new SID: a user that a crash has left in another database is then not its user.
+// EncryptionLogin runs the statements about a database encryption key, so that a DDL trigger of that database gains no
+// right on the server. It is created for each statement, with a new SID: a user that a crash has left in another
+// database is then not its user.
 const EncryptionLogin = "kubectl_mssql_encryption"
 
 // CreateEncryptionLogin creates that login in master. It can see one certificate, and not its private key.
 func CreateEncryptionLogin(password, certificate string) Secret {
 	l := Ident(EncryptionLogin)
-	return secret("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF", "CREATE USER "+l+" FOR LOGIN "+l,
+	return secret("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+		"CREATE USER "+l+" FOR LOGIN "+l,
 		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+l)
 }
 
 // DropEncryptionLogin is the reverse, and can be repeated.
 func DropEncryptionLogin() string {
-	return batch(boundedWaits, dropEncryptionUser(), when("EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(EncryptionLogin)+")", "DROP LOGIN "+Ident(EncryptionLogin)))
+	return batch(boundedWaits, dropEncryptionUser(), when(
+		"EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(EncryptionLogin)+")",
+		"DROP LOGIN "+Ident(EncryptionLogin),
+	))
 }
 
 func encryptionUser(prefix string) string {
-	return fmt.Sprintf("SELECT 1 AS found FROM %ssys.database_principals WHERE name = %s", prefix, Literal(EncryptionLogin))
+	return fmt.Sprintf("SELECT 1 AS found FROM %ssys.database_principals WHERE name = %s",
+		prefix, Literal(EncryptionLogin))
 }
 
 func dropEncryptionUser() string {
@@ -70,7 +78,9 @@ func HasEncryptionUser(database string) string {
 // AdmitEncryptionLogin gives that login control of the current database.
 func AdmitEncryptionLogin() InDatabase {
 	l := Ident(EncryptionLogin)
-	return InDatabase{batch(boundedWaits, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l)}
+	return InDatabase{
+		batch(boundedWaits, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l),
+	}
 }
 
 // DismissEncryptionLogin is the reverse, and can be repeated.
@@ -80,7 +90,8 @@ func DismissEncryptionLogin() InDatabase {
 
 // CreateEncryptionKey creates the database encryption key of the current database.
 func CreateEncryptionKey(certificate string) string {
-	return batch(boundedWaits, "CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
+	return batch(boundedWaits,
+		"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
 // ChangeEncryptionCertificate protects that key with another certificate. No page is encrypted again.

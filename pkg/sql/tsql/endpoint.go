@@ -42,16 +42,18 @@ func StopEndpoint(name string) string {
 
 // SetEndpointCertificate makes the endpoint offer another certificate (FG 2.3 step 3).
 func SetEndpointCertificate(endpoint, certificate string) string {
-	return batch(fmt.Sprintf("ALTER ENDPOINT %s FOR DATABASE_MIRRORING (AUTHENTICATION = CERTIFICATE %s)", Ident(endpoint), Ident(certificate)))
+	return batch(fmt.Sprintf("ALTER ENDPOINT %s FOR DATABASE_MIRRORING (AUTHENTICATION = CERTIFICATE %s)",
+		Ident(endpoint), Ident(certificate)))
 }
 
-// ReconnectEndpoint restarts the endpoint of a replica that is not the primary, so that it needs a new handshake. Unless
-// certificate is empty, the endpoint offers that one afterwards.
+// ReconnectEndpoint restarts the endpoint of a replica that is not the primary, so that it needs a new handshake.
+// Unless certificate is empty, the endpoint offers that one afterwards.
 func ReconnectEndpoint(group, endpoint, certificate string) string {
 	alter := "ALTER ENDPOINT " + Ident(endpoint)
 	statements := []string{alter + " STATE = STOPPED", alter + " STATE = STARTED"}
 	if certificate != "" {
-		statements = slices.Insert(statements, 0, strings.TrimSuffix(SetEndpointCertificate(endpoint, certificate), ";"))
+		statements = slices.Insert(statements, 0,
+			strings.TrimSuffix(SetEndpointCertificate(endpoint, certificate), ";"))
 	}
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary, ag.RoleResolving}}.Wrap(statements...)
 }

@@ -16,7 +16,8 @@ type Group struct {
 	// Lease is WRITE_LEASE_VALIDITY, whole seconds; 0 leaves the option out. It
 	// cannot be added later (47116).
 	Lease time.Duration
-	// Contained: the group gets its own master and msdb. Reuse: those are the ones that an earlier group has left (47142).
+	// Contained: the group gets its own master and msdb. Reuse: those are the ones that an earlier group
+	// has left (47142).
 	Contained, Reuse bool
 	// First is the only replica that CREATE lists, and the local server; the others
 	// are added with [AddReplica] (FG 1.2 reference form, 1.10).
@@ -28,19 +29,26 @@ type Group struct {
 // to work inside BEGIN … END (FG 1.3): it follows its guard and stands in no block.
 func CreateGroup(g Group, until time.Time) string {
 	// Backup jobs of users ask for the preferred replica. Their copies on secondaries are disabled.
-	options := []string{"CLUSTER_TYPE = " + clusterType(g.External), "AUTOMATED_BACKUP_PREFERENCE = PRIMARY", "DB_FAILOVER = ON", "REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0"}
+	options := []string{
+		"CLUSTER_TYPE = " + clusterType(g.External),
+		"AUTOMATED_BACKUP_PREFERENCE = PRIMARY",
+		"DB_FAILOVER = ON",
+		"REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0",
+	}
 	options = append(containment(g), options...)
 	if g.External && g.Lease > 0 {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(g.Lease)))
 	}
 	return Guard{Group: g.Name, Until: until, Roles: []ag.Role{ag.RoleNone}}.Wrap(
-		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s", Ident(g.Name), strings.Join(options, ", "), replicaSpec(g.First, g.External)))
+		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
+			Ident(g.Name), strings.Join(options, ", "), replicaSpec(g.First, g.External)))
 }
 
 // DropGroup removes the group's local metadata where it is there (FG 1.7). It runs
 // on every replica, secondaries first.
 func DropGroup(group string) string {
-	return when("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) + ";"
+	return when("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) +
+		";"
 }
 
 // Join makes this server a replica of a group whose primary already lists it (FG 1.5).
@@ -56,10 +64,11 @@ func GrantCreateAnyDatabase(group string) string {
 	return member(group).Wrap(grantCreateAnyDatabase(group))
 }
 
-// GrantCreateAnyDatabaseAsSA does the same as sa, whatever it is called now: the copies belong to the login that lets the
-// group create them, and must have the same owner on every server. For members of sysadmin.
+// GrantCreateAnyDatabaseAsSA does the same as sa, whatever it is called now: the copies belong to the login that lets
+// the group create them, and must have the same owner on every server. For members of sysadmin.
 func GrantCreateAnyDatabaseAsSA(group string) string {
-	return member(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)", "EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
+	return member(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
+		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
 }
 
 // DenyCreateAnyDatabase keeps automatic seeding from creating databases on this server (FG 1.6).
@@ -136,7 +145,8 @@ const LeftColumn = "remaining"
 func Left(group string) string {
 	return batch("SELECT (SELECT COUNT(*) FROM sys.availability_groups WHERE name = " + Literal(group) + ")" +
 		" + (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id IS NOT NULL" +
-		" AND NOT EXISTS (SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON g.group_id = r.group_id" +
+		" AND NOT EXISTS (SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON " +
+		"g.group_id = r.group_id" +
 		" WHERE r.replica_id = d.replica_id)) AS " + LeftColumn)
 }
 

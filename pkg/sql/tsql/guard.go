@@ -50,7 +50,8 @@ func (g Guard) Wrap(statements ...string) string {
 		fmt.Fprintf(&b, "IF NOT (%s)\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n", c, RefusedGuard, RefusedColumn)
 	}
 	if !g.Until.IsZero() {
-		fmt.Fprintf(&b, "IF SYSUTCDATETIME() >= %s\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n", Time(g.Until), RefusedExpired, RefusedColumn)
+		fmt.Fprintf(&b, "IF SYSUTCDATETIME() >= %s\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n",
+			Time(g.Until), RefusedExpired, RefusedColumn)
 	}
 	b.WriteString(batch(statements...))
 	return b.String()
@@ -70,14 +71,19 @@ func (g Guard) condition() string {
 	if len(roles) > 0 {
 		tests = append(tests, "EXISTS (SELECT 1 FROM sys.availability_groups AS g"+
 			" JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id"+
-			" WHERE g.name = "+Literal(g.Group)+" AND rs.is_local = 1 AND rs.role_desc IN ("+strings.Join(roles, ", ")+"))")
+			" WHERE g.name = "+Literal(g.Group)+" AND rs.is_local = 1 AND rs.role_desc IN ("+strings.Join(roles, ", ")+
+			"))")
 	}
 	if none {
-		tests = append(tests, "NOT EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = "+Literal(g.Group)+")")
+		tests = append(tests,
+			"NOT EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = "+Literal(g.Group)+")")
 	}
 	c := strings.Join(tests, " OR ")
 	if g.Sequence != 0 {
-		s := fmt.Sprintf("EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = %s AND g.sequence_number = %d)", Literal(g.Group), g.Sequence)
+		s := fmt.Sprintf(
+			"EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = %s AND g.sequence_number = %d)",
+			Literal(g.Group), g.Sequence,
+		)
 		switch {
 		case c == "":
 			c = s

@@ -40,11 +40,12 @@ const fullTextInstalled = "CONVERT(int, SERVERPROPERTY('IsFullTextInstalled')) A
 // ImportTarget reads, in one row, which features of other servers' databases this server has.
 func ImportTarget() string {
 	return batch("SELECT " + fullTextInstalled + `,
-  (SELECT COUNT(*) FROM sys.configurations AS c WHERE c.name = ` + containedAuthentication + ` AND CONVERT(bigint, c.value_in_use) = 1) AS contained`)
+  (SELECT COUNT(*) FROM sys.configurations AS c WHERE c.name = ` + containedAuthentication +
+		` AND CONVERT(bigint, c.value_in_use) = 1) AS contained`)
 }
 
-// ImportedDatabase reads, in one row, what a database has kept from another server. It reads the catalog only, so that no code of
-// the database runs.
+// ImportedDatabase reads, in one row, what a database has kept from another server. It reads the catalog only, so that
+// no code of the database runs.
 func ImportedDatabase(name string) string {
 	d := Ident(name)
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
@@ -54,16 +55,18 @@ func ImportedDatabase(name string) string {
   `+fullTextInstalled+`,
   (SELECT COUNT(*) FROM `+d+`.sys.filegroups AS g WHERE g.type = 'FD') AS filestream_groups,
   (SELECT COUNT(*) FROM `+d+`.sys.fulltext_catalogs) AS fulltext_catalogs,
-  (SELECT COUNT(*) FROM `+d+`.sys.database_principals AS p WHERE p.principal_id > 4 AND p.type IN ('U', 'G')) AS windows_principals
+  (SELECT COUNT(*) FROM `+d+
+		`.sys.database_principals AS p WHERE p.principal_id > 4 AND p.type IN ('U', 'G')) AS windows_principals
 FROM sys.databases AS d
 WHERE d.database_id = DB_ID(`+Literal(name)+`)`)
 }
 
-// OpenImported ends the single-user or restricted mode in which a database came, and with writable its read-only mode. It ends no
-// session in a database that has neither.
+// OpenImported ends the single-user or restricted mode in which a database came, and with writable its read-only mode.
+// It ends no session in a database that has neither.
 func OpenImported(name string, writable bool) string {
 	where := func(condition, option string) string {
-		return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND "+condition+")", set(name, option+endingSessions))
+		return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND "+
+			condition+")", set(name, option+endingSessions))
 	}
 	statements := []string{where("d.user_access <> 0", "MULTI_USER")}
 	if writable {
@@ -77,15 +80,17 @@ func SetCompatibilityManually(name string, level int64) string {
 	return set(name, "COMPATIBILITY_LEVEL = "+strconv.FormatInt(level, 10))
 }
 
-// CloseSourceManually is what a person runs on the source of an import. It ends all sessions in the database, and takes a last log
-// backup after which nothing can commit. The file goes to the default folder for backups.
+// CloseSourceManually is what a person runs on the source of an import. It ends all sessions in the database, and takes
+// a last log backup after which nothing can commit. The file goes to the default folder for backups.
 func CloseSourceManually(database, backupName, file string) string {
-	return "USE [master]; " + set(database, "SINGLE_USER"+endingSessions) + "; BACKUP LOG " + Ident(database) + " TO DISK = " + Literal(file) +
+	return "USE [master]; " + set(database, "SINGLE_USER"+endingSessions) + "; BACKUP LOG " + Ident(database) +
+		" TO DISK = " + Literal(file) +
 		" WITH NORECOVERY, CHECKSUM, NAME = " + Literal(backupName) + ";"
 }
 
 // OpenSourceManually undoes [CloseSourceManually], also where its backup has failed.
 func OpenSourceManually(database string) string {
-	return "USE [master]; IF DATABASEPROPERTYEX(" + Literal(database) + ", 'Status') = 'RESTORING' RESTORE DATABASE " + Ident(database) + " WITH RECOVERY; " +
+	return "USE [master]; IF DATABASEPROPERTYEX(" + Literal(database) + ", 'Status') = 'RESTORING' RESTORE DATABASE " +
+		Ident(database) + " WITH RECOVERY; " +
 		set(database, "MULTI_USER"+endingSessions) + ";"
 }

@@ -2,8 +2,8 @@ package tsql
 
 import "fmt"
 
-// InitLoginPrefix begins the name of the temporary login that runs the init scripts of a database. Like all logins of the
-// operator, it is neither copied to other replicas nor backed up.
+// InitLoginPrefix begins the name of the temporary login that runs the init scripts of a database. Like all logins of
+// the operator, it is neither copied to other replicas nor backed up.
 const InitLoginPrefix = "kubectl_mssql_init_"
 
 // initProperty is the extended property in which a database records its init scripts.
@@ -11,7 +11,8 @@ const initProperty = "kubectl-mssql.init"
 
 // CreateInitLogin creates the temporary login. It can create a database until [RevokeCreateDatabase].
 func CreateInitLogin(login, password string) Secret {
-	return secret("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF", "GRANT CREATE ANY DATABASE TO "+Ident(login))
+	return secret("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+		"GRANT CREATE ANY DATABASE TO "+Ident(login))
 }
 
 // RevokeCreateDatabase leaves the temporary login without a right on the server.
@@ -21,7 +22,10 @@ func RevokeCreateDatabase(login string) string {
 
 // InitLogins lists the temporary logins as [LoginColumn].
 func InitLogins() string {
-	return batch(boundedWaits, fmt.Sprintf("SELECT p.name AS %s FROM sys.server_principals AS p WHERE LEFT(p.name, %d) = %s", LoginColumn, len(InitLoginPrefix), Literal(InitLoginPrefix)))
+	return batch(boundedWaits, fmt.Sprintf(
+		"SELECT p.name AS %s FROM sys.server_principals AS p WHERE LEFT(p.name, %d) = %s",
+		LoginColumn, len(InitLoginPrefix), Literal(InitLoginPrefix),
+	))
 }
 
 // Columns of [InitDatabases], [InitRecord] and [InitSession].
@@ -56,14 +60,22 @@ func InitRecord(database string) string {
 
 // AnyUserObject returns a row if a user has created an object in the database. It runs no code of the database.
 func AnyUserObject(database string) string {
-	return batch(boundedWaits, "SELECT TOP (1) o.name FROM "+Ident(database)+".sys.objects AS o WHERE o.is_ms_shipped = 0")
+	return batch(boundedWaits,
+		"SELECT TOP (1) o.name FROM "+Ident(database)+".sys.objects AS o WHERE o.is_ms_shipped = 0")
 }
 
 // SetInitRecord writes the record of the current database, in one step.
 func SetInitRecord(record string) InDatabase {
 	arguments := " @name = " + Literal(initProperty) + ", @value = " + Literal(record)
-	exists := "EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = " + Literal(initProperty) + ")"
-	return InDatabase{batch(boundedWaits, when(exists, "EXEC sys.sp_updateextendedproperty"+arguments), when("NOT "+exists, "EXEC sys.sp_addextendedproperty"+arguments))}
+	exists := "EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = " +
+		Literal(initProperty) + ")"
+	return InDatabase{
+		batch(
+			boundedWaits,
+			when(exists, "EXEC sys.sp_updateextendedproperty"+arguments),
+			when("NOT "+exists, "EXEC sys.sp_addextendedproperty"+arguments),
+		),
+	}
 }
 
 // InitSession counts the transactions that a script has left open. After SET NOEXEC ON it returns no row.
@@ -71,20 +83,31 @@ func InitSession() string { return batch("SELECT @@TRANCOUNT AS transactions") }
 
 // EnabledTriggers lists the enabled DDL triggers of a database as [EnteredTrigger]. It runs no code of the database.
 func EnabledTriggers(database string) string {
-	return batch(boundedWaits, "SELECT t.name AS trigger_name FROM "+Ident(database)+".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
+	return batch(boundedWaits,
+		"SELECT t.name AS trigger_name FROM "+Ident(database)+
+			".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
 }
 
-// GiveDatabase gives a database to a login without running code of the database. Each batch must succeed before the next one is
-// sent, in the same session: that session is alone in the database, so that no trigger can be enabled again in between.
+// GiveDatabase gives a database to a login without running code of the database. Each batch must succeed
+// before the next one is sent, in the same session: that session is alone in the database, so that no
+// trigger can be enabled again in between.
 // [SetMultiUser] follows in any case.
 func GiveDatabase(database, login string) []string {
-	return []string{Open(database), batch(set(database, "SINGLE_USER"+endingSessions)), batch("DISABLE TRIGGER ALL ON DATABASE"), OwnDatabase(database, login)}
+	return []string{
+		Open(database),
+		batch(set(database, "SINGLE_USER"+endingSessions)),
+		batch("DISABLE TRIGGER ALL ON DATABASE"),
+		OwnDatabase(database, login),
+	}
 }
 
 // EnableTrigger enables a DDL trigger of the current database, if it exists.
 func EnableTrigger(name string) InDatabase {
-	return InDatabase{batch(boundedWaits, when("EXISTS (SELECT 1 FROM sys.triggers AS t WHERE t.parent_class = 0 AND t.name = "+Literal(name)+")",
-		"ENABLE TRIGGER "+Ident(name)+" ON DATABASE"))}
+	return InDatabase{
+		batch(boundedWaits,
+			when("EXISTS (SELECT 1 FROM sys.triggers AS t WHERE t.parent_class = 0 AND t.name = "+Literal(name)+")",
+				"ENABLE TRIGGER "+Ident(name)+" ON DATABASE")),
+	}
 }
 
 // SetMultiUser ends what [GiveDatabase] has begun.

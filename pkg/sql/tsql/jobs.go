@@ -159,7 +159,8 @@ func orNull(text string) string {
 
 // allOrNothing undoes all when one of the procedures fails: their errors end no batch by themselves.
 func allOrNothing(statements ...string) string {
-	return "BEGIN TRY\n" + indent(batch(append(append([]string{"BEGIN TRANSACTION"}, statements...), "COMMIT TRANSACTION")...)) +
+	return "BEGIN TRY\n" +
+		indent(batch(append(append([]string{"BEGIN TRANSACTION"}, statements...), "COMMIT TRANSACTION")...)) +
 		"\nEND TRY\nBEGIN CATCH\n  IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION;\n  THROW;\nEND CATCH"
 }
 
@@ -169,13 +170,22 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	name := Literal(j.Name)
 	var l []string
 	if j.Category != "" {
-		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = "+Literal(j.Category)+")",
+		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = "+
+			Literal(j.Category)+")",
 			call("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", Literal(j.Category))))
 	}
 	if o := j.Operator; o.Name != "" {
 		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = "+Literal(o.Name)+")",
 			call("sp_add_operator", "name", Literal(o.Name))),
-			call("sp_update_operator", "name", Literal(o.Name), "enabled", bit(o.Enabled), "email_address", Literal(o.Email)))
+			call(
+				"sp_update_operator",
+				"name",
+				Literal(o.Name),
+				"enabled",
+				bit(o.Enabled),
+				"email_address",
+				Literal(o.Email),
+			))
 	}
 	if old == nil {
 		l = append(l, call("sp_add_job", "job_name", name, "enabled", "0"))
@@ -186,14 +196,24 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 		}
 	}
 	for i, s := range j.Steps {
-		l = append(l, call("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
-			"subsystem", Literal(s.Subsystem), "command", Literal(s.Command), "database_name", orNull(s.Database),
-			"output_file_name", orNull(s.Output), "on_success_action", number(s.OnSuccess), "on_success_step_id", number(s.OnSuccessStep),
-			"on_fail_action", number(s.OnFail), "on_fail_step_id", number(s.OnFailStep), "retry_attempts", number(s.Retries),
-			"retry_interval", number(s.RetryInterval), "flags", number(s.Flags)))
+		l = append(l,
+			call("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
+				"subsystem", Literal(s.Subsystem), "command", Literal(s.Command), "database_name", orNull(s.Database),
+				"output_file_name", orNull(s.Output), "on_success_action", number(s.OnSuccess), "on_success_step_id",
+				number(s.OnSuccessStep),
+				"on_fail_action", number(s.OnFail), "on_fail_step_id", number(s.OnFailStep), "retry_attempts",
+				number(s.Retries),
+				"retry_interval", number(s.RetryInterval), "flags", number(s.Flags)))
 	}
 	options := []string{
-		"job_name", name, "description", Literal(j.Description), "owner_login_name", Literal(owner), "notify_level_eventlog", number(j.NotifyEventLog),
+		"job_name",
+		name,
+		"description",
+		Literal(j.Description),
+		"owner_login_name",
+		Literal(owner),
+		"notify_level_eventlog",
+		number(j.NotifyEventLog),
 		"notify_level_email", number(j.NotifyEmail), "delete_level", number(j.DeleteLevel),
 	}
 	if j.Category != "" {
@@ -213,9 +233,12 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	}
 	for _, s := range j.Schedules {
 		l = append(l, call("sp_add_jobschedule", "job_name", name, "name", Literal(s.Name), "enabled", bit(s.Enabled),
-			"freq_type", number(s.Type), "freq_interval", number(s.Interval), "freq_subday_type", number(s.SubdayType), "freq_subday_interval", number(s.Subday),
-			"freq_relative_interval", number(s.Relative), "freq_recurrence_factor", number(s.Recurrence), "active_start_date", number(s.StartDate),
-			"active_end_date", number(s.EndDate), "active_start_time", number(s.StartTime), "active_end_time", number(s.EndTime)))
+			"freq_type", number(s.Type), "freq_interval", number(s.Interval), "freq_subday_type", number(s.SubdayType),
+			"freq_subday_interval", number(s.Subday),
+			"freq_relative_interval", number(s.Relative), "freq_recurrence_factor", number(s.Recurrence),
+			"active_start_date", number(s.StartDate),
+			"active_end_date", number(s.EndDate), "active_start_time", number(s.StartTime), "active_end_time",
+			number(s.EndTime)))
 	}
 	if j.Local && (old == nil || !old.Local) {
 		l = append(l, call("sp_add_jobserver", "job_name", name, "server_name", "N'(LOCAL)'"))
@@ -223,10 +246,11 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	return secret(allOrNothing(l...))
 }
 
-// runAs says as which user of its database a step runs. The procedures look for the user in the database, which is closed
-// on a secondary, and forget him when the job gets an owner who is no member of sysadmin.
+// runAs says as which user of its database a step runs. The procedures look for the user in the database, which is
+// closed on a secondary, and forget him when the job gets an owner who is no member of sysadmin.
 func runAs(job string, step int, user string) string {
-	return "UPDATE msdb.dbo.sysjobsteps SET database_user_name = " + Literal(user) + " WHERE step_id = " + strconv.Itoa(step) +
+	return "UPDATE msdb.dbo.sysjobsteps SET database_user_name = " + Literal(user) + " WHERE step_id = " +
+		strconv.Itoa(step) +
 		" AND job_id = (SELECT job_id FROM msdb.dbo.sysjobs WHERE name = " + job + ")"
 }
 
@@ -250,8 +274,10 @@ func DropJob(name string) string { return batch(call("sp_delete_job", "job_name"
 
 // AddMessage creates a message, or replaces it.
 func AddMessage(m ag.UserMessage) string {
-	return batch(fmt.Sprintf("EXEC sys.sp_addmessage @msgnum = %d, @severity = %d, @msgtext = %s, @lang = %s, @with_log = %s, @replace = 'replace'",
-		m.Number, m.Severity, Literal(m.Text), Literal(m.Language), map[bool]string{true: "'TRUE'", false: "'FALSE'"}[m.Logged]))
+	return batch(fmt.Sprintf("EXEC sys.sp_addmessage @msgnum = %d, @severity = %d, @msgtext = %s, @lang = %s, "+
+		"@with_log = %s, @replace = 'replace'",
+		m.Number, m.Severity, Literal(m.Text), Literal(m.Language),
+		map[bool]string{true: "'TRUE'", false: "'FALSE'"}[m.Logged]))
 }
 
 // DropMessage drops a message in one language; without us_english no other one can stay.

@@ -8,7 +8,8 @@ const (
 	CleanupJob = "cleanup"
 )
 
-// AddCaptureJob creates a job of change data capture, and starts it if it captures. Settings that are 0 are those of SQL Server.
+// AddCaptureJob creates a job of change data capture, and starts it if it captures. Settings that are 0
+// are those of SQL Server.
 func AddCaptureJob(j ag.CaptureJob) string { return captureJob("sp_cdc_add_job", j) }
 
 // ChangeCaptureJob gives a job the settings of j. One that runs heeds them after its next start.

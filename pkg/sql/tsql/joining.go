@@ -45,10 +45,11 @@ FROM sys.databases AS d
 WHERE d.database_id > 4 AND d.database_id = DB_ID(` + Literal(name) + `)`)
 }
 
-// SpelledName reads how the server spells a user database; no row where there is none. The server's collation may take a name
-// that the CRD accepts for that of a system database.
+// SpelledName reads how the server spells a user database; no row where there is none. The server's collation may take
+// a name that the CRD accepts for that of a system database.
 func SpelledName(name string) string {
-	return batch("SELECT d.name FROM sys.databases AS d WHERE d.database_id > 4 AND d.database_id = DB_ID(" + Literal(name) + ")")
+	return batch("SELECT d.name FROM sys.databases AS d WHERE d.database_id > 4 AND d.database_id = DB_ID(" +
+		Literal(name) + ")")
 }
 
 // OwnDatabase gives a database to a login: a group's copies belong to sa everywhere, or module
@@ -117,12 +118,13 @@ const (
 	CopyTotal        = "total_bytes"
 )
 
-// FirstCopy counts, on the primary, the synchronous secondaries and those that could be promoted with the database: its copy
-// there is SYNCHRONIZED, and so is that of every database of which another secondary has one. It also tells how far the
-// furthest seeding is, and the shortest send queue of a copy that catches up.
+// FirstCopy counts, on the primary, the synchronous secondaries and those that could be promoted with the database: its
+// copy there is SYNCHRONIZED, and so is that of every database of which another secondary has one. It also tells how
+// far the furthest seeding is, and the shortest send queue of a copy that catches up.
 func FirstCopy(group, name string) string {
 	seeding := func(what string) string {
-		return "(SELECT MAX(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " + ofServer("p.local_database_name") + " = d.name)"
+		return "(SELECT MAX(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
+			ofServer("p.local_database_name") + " = d.name)"
 	}
 	return batch(`SELECT (SELECT COUNT(*) FROM sys.availability_groups AS g
     JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
@@ -147,21 +149,28 @@ WHERE d.database_id = DB_ID(` + Literal(name) + `)`)
 // JoinCopy makes a RESTORING copy on a secondary the group's: nothing is lost by it. 1408 to
 // 1412 and 1478 when log is missing between it and the primary.
 func JoinCopy(group, name string) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap("ALTER DATABASE " + Ident(name) + " SET HADR AVAILABILITY GROUP = " + Ident(group))
+	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(
+		"ALTER DATABASE " + Ident(name) + " SET HADR AVAILABILITY GROUP = " + Ident(group),
+	)
 }
 
 // seededAgain is how often a copy is begun again by itself.
 const seededAgain = 3
 
-// DropSeededCopy drops a copy on a secondary that did not come to belong to the group, when a seeding that has failed made it:
-// then it has nothing that the primary lacks, and no person has restored it or taken it out. After some of them it does nothing.
+// DropSeededCopy drops a copy on a secondary that did not come to belong to the group, when a seeding
+// that has failed made it:
+// then it has nothing that the primary lacks, and no person has restored it or taken it out. After some
+// of them it does nothing.
 func DropSeededCopy(group, name string) string {
-	const seedings = " FROM sys.dm_hadr_automatic_seeding AS s WHERE s.ag_db_id = a.group_database_id AND s.is_source = 0 AND s.performed_seeding = 1"
+	const seedings = " FROM sys.dm_hadr_automatic_seeding AS s WHERE s.ag_db_id = a.group_database_id AND " +
+		"s.is_source = 0 AND s.performed_seeding = 1"
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(when("EXISTS (SELECT 1 FROM sys.databases AS d"+
 		" JOIN sys.availability_databases_cluster AS a ON "+ofServer("a.database_name")+" = d.name"+
 		" JOIN sys.availability_groups AS g ON g.group_id = a.group_id"+
-		" WHERE d.database_id = DB_ID("+Literal(name)+") AND d.replica_id IS NULL AND d.state = 1 AND g.name = "+Literal(group)+
-		" AND EXISTS (SELECT 1"+seedings+" AND s.current_state <> N'COMPLETED' AND d.create_date >= s.start_time AND (s.completion_time IS NULL OR d.create_date <= s.completion_time))"+
+		" WHERE d.database_id = DB_ID("+Literal(name)+") AND d.replica_id IS NULL AND d.state = 1 AND g.name = "+
+		Literal(group)+
+		" AND EXISTS (SELECT 1"+seedings+" AND s.current_state <> N'COMPLETED' AND d.create_date >= s.start_time AND "+
+		"(s.completion_time IS NULL OR d.create_date <= s.completion_time))"+
 		" AND (SELECT COUNT(*)"+seedings+") <= "+strconv.Itoa(seededAgain)+")",
 		"DROP DATABASE "+Ident(name)))
 }
@@ -169,14 +178,18 @@ func DropSeededCopy(group, name string) string {
 // DropOwnCopy drops a database on a secondary that is in no group, that [BackupToNull] has
 // marked on this very server, and that holds no object of a user; else it does nothing.
 func DropOwnCopy(group, name string) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(when(ownAndEmpty(name), "DROP DATABASE "+Ident(name)))
+	return Guard{
+		Group: group,
+		Roles: []ag.Role{ag.RoleSecondary},
+	}.Wrap(when(ownAndEmpty(name), "DROP DATABASE "+Ident(name)))
 }
 
 func ownAndEmpty(name string) string {
 	return "EXISTS (SELECT 1 FROM sys.databases AS d" +
 		" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id" +
 		" JOIN msdb.dbo.backupset AS b ON b.family_guid = f.family_guid" +
-		" WHERE d.database_id = DB_ID(" + Literal(name) + ") AND d.replica_id IS NULL AND b.name = " + Literal(firstBackup) + ")" +
+		" WHERE d.database_id = DB_ID(" + Literal(name) + ") AND d.replica_id IS NULL AND b.name = " +
+		Literal(firstBackup) + ")" +
 		" AND NOT EXISTS (SELECT 1 FROM " + Ident(name) + ".sys.objects AS o WHERE o.is_ms_shipped = 0)"
 }
 
@@ -201,6 +214,7 @@ func LastLogBackup(name string) string {
 }
 
 func groupDatabase(group, name string) string {
-	return "SELECT 1 FROM sys.availability_databases_cluster AS d JOIN sys.availability_groups AS g ON g.group_id = d.group_id" +
+	return "SELECT 1 FROM sys.availability_databases_cluster AS d JOIN sys.availability_groups AS g ON " +
+		"g.group_id = d.group_id" +
 		" WHERE g.name = " + Literal(group) + " AND d.database_name = " + Literal(name)
 }

@@ -3,8 +3,8 @@ package tsql
 // OrphanUser is a column of [OrphanedUsers], beside [LoginColumn].
 const OrphanUser = "user_name"
 
-// OrphanedUsers lists the users of a database that were mapped to a SQL login which this server does not have, each with
-// the login of the same name, if there is one. It reads the catalog only, so that no code of the database runs.
+// OrphanedUsers lists the users of a database that were mapped to a SQL login which this server does not have, each
+// with the login of the same name, if there is one. It reads the catalog only, so that no code of the database runs.
 func OrphanedUsers(database string) string {
 	return batch("SET NOCOUNT ON", `SELECT p.name AS user_name,
   (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+ofServer("p.name")+`) AS login
@@ -22,7 +22,8 @@ func MapUserManually(user, login string) string {
 // DropUserManually is what a person runs in a database to remove a user.
 func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
 
-// DatabasesNotOnline lists [DatabaseName] and [DatabaseState] of the databases that are neither ONLINE nor RESTORING, without snapshots.
+// DatabasesNotOnline lists [DatabaseName] and [DatabaseState] of the databases that are neither ONLINE
+// nor RESTORING, without snapshots.
 // It reads only sys.databases, and opens none of them.
 func DatabasesNotOnline() string {
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.name, d.state
@@ -31,8 +32,9 @@ WHERE d.state > 1 AND d.source_database_id IS NULL
 ORDER BY d.name`)
 }
 
-// ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm: reading would open one
-// with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here on the session waits for no lock for long.
+// ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm:
+// reading would open one with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here
+// on the session waits for no lock for long.
 func ReadableDatabases() string {
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.name
 FROM sys.databases AS d

@@ -6,7 +6,8 @@ const (
 	KeysSets  = 4
 )
 
-// Keys reads what protects the databases of a server. It opens only those of the third set. The source is Microsoft's page for each view.
+// Keys reads what protects the databases of a server. It opens only those of the third set. The source is
+// Microsoft's page for each view.
 //
 //  1. the certificates of master with a private key, as in [KeyedCertificates] but also under a password
 //  2. the user databases with a database encryption key, and its certificate
@@ -35,15 +36,20 @@ ORDER BY d.name`, "SELECT DISTINCT "+guidText("p.family_guid")+" AS family FROM 
 
 // BackupEncryptors reads, into [CertificateThumbprint], what has encrypted the backups in the history of msdb.
 func BackupEncryptors() string {
-	return batch(boundedWaits, "SELECT DISTINCT b.encryptor_thumbprint AS thumbprint FROM msdb.dbo.backupset AS b WHERE b.encryptor_thumbprint IS NOT NULL")
+	return batch(boundedWaits,
+		"SELECT DISTINCT b.encryptor_thumbprint AS thumbprint FROM msdb.dbo.backupset AS b WHERE "+
+			"b.encryptor_thumbprint IS NOT NULL")
 }
 
-// ProtectByMasterKeyManually is for a person to run: it moves the private key of a certificate from a password to the master key.
+// ProtectByMasterKeyManually is for a person to run: it moves the private key of a certificate from a
+// password to the master key.
 func ProtectByMasterKeyManually(certificate string) string {
 	return "ALTER CERTIFICATE " + Ident(certificate) + " WITH PRIVATE KEY (DECRYPTION BY PASSWORD = N'PASSWORD')"
 }
 
-// StoreMasterKeyPasswordManually is for a person to run on each replica, so that the master key of a database opens there.
+// StoreMasterKeyPasswordManually is for a person to run on each replica, so that the master key of a
+// database opens there.
 func StoreMasterKeyPasswordManually(database string) string {
-	return "EXEC sp_control_dbmasterkey_password @db_name = " + Literal(database) + ", @password = N'PASSWORD', @action = N'add'"
+	return "EXEC sp_control_dbmasterkey_password @db_name = " + Literal(database) +
+		", @password = N'PASSWORD', @action = N'add'"
 }

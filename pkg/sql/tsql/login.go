@@ -38,7 +38,8 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 // SQL Server checks the rights of the owner of a peer's certificate, and the login owns all
 // certificates that it has imported.
 func connectEverywhere(login string) string {
-	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints WHERE principal_id <> SUSER_ID("+Literal(login)+"))",
+	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints "+
+		"WHERE principal_id <> SUSER_ID("+Literal(login)+"))",
 		"IF @endpoint IS NOT NULL EXEC (N'GRANT CONNECT ON ENDPOINT::' + @endpoint + "+Literal(" TO "+Ident(login))+")")
 }
 
@@ -47,8 +48,8 @@ func SetLoginPassword(login, password string) Secret {
 	return secret("ALTER LOGIN " + Ident(login) + " WITH PASSWORD = " + Literal(password))
 }
 
-// ResetLoginPassword changes the password of a login that has a password policy, whatever the policy says. Turning the policy
-// off also ends a lockout and clears the password history.
+// ResetLoginPassword changes the password of a login that has a password policy, whatever the policy says. Turning the
+// policy off also ends a lockout and clears the password history.
 func ResetLoginPassword(login, password string) Secret {
 	return secret(
 		"ALTER LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
@@ -62,7 +63,8 @@ func ManagerLogin(login, password string) Secret {
 	l := Ident(login)
 	with := l + " WITH PASSWORD = " + Literal(password) + ", CHECK_POLICY = OFF"
 	return secret(
-		"IF NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+") CREATE LOGIN "+with+" ELSE ALTER LOGIN "+with,
+		"IF NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+") CREATE LOGIN "+with+
+			" ELSE ALTER LOGIN "+with,
 		"ALTER LOGIN "+l+" ENABLE",
 		AddToSysadmin(login),
 	)

@@ -60,13 +60,25 @@ func LoginsDigest() string {
   FROM (SELECT HASHBYTES('SHA2_256', CONCAT(` + columns + `)) AS digest FROM ` + from + `) AS h`
 	}
 	return batch(
-		"SET NOCOUNT ON", boundedWaits,
+		"SET NOCOUNT ON",
+		boundedWaits,
 		`SELECT p.n AS principals, p.a AS p1, p.b AS p2, m.n AS members, m.a AS m1, m.b AS m2, g.n AS permissions, g.a AS g1, g.b AS g2
-FROM (`+sum(`p.principal_id, N'|', `+ofServer("p.name")+`, N'|', CONVERT(varchar(200), p.sid, 2), `+ofServer("p.type")+`, p.is_disabled,
+FROM (`+sum(
+			`p.principal_id, N'|', `+ofServer("p.name")+`, N'|', CONVERT(varchar(200), p.sid, 2), `+ofServer("p.type")+
+				`, p.is_disabled,
     N'|', `+ofServer("p.default_database_name")+`, N'|', `+ofServer("p.default_language_name")+`,
-    N'|', l.is_policy_checked, l.is_expiration_checked, CONVERT(varchar(600), l.password_hash, 2)`, `sys.server_principals AS p LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id`)+`) AS p
-CROSS JOIN (`+sum(`role_principal_id, N'|', member_principal_id`, `sys.server_role_members`)+`) AS m
-CROSS JOIN (`+sum(`class, N'|', major_id, N'|', grantee_principal_id, N'|', `+ofServer("state")+`, `+ofServer("permission_name"), `sys.server_permissions`)+`) AS g`,
+    N'|', l.is_policy_checked, l.is_expiration_checked, CONVERT(varchar(600), l.password_hash, 2)`,
+			`sys.server_principals AS p LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id`,
+		)+`) AS p
+CROSS JOIN (`+sum(
+			`role_principal_id, N'|', member_principal_id`,
+			`sys.server_role_members`,
+		)+`) AS m
+CROSS JOIN (`+sum(
+			`class, N'|', major_id, N'|', grantee_principal_id, N'|', `+ofServer("state")+`, `+
+				ofServer("permission_name"),
+			`sys.server_permissions`,
+		)+`) AS g`,
 	)
 }
 
@@ -79,7 +91,15 @@ var connectSQL = ag.ServerPermission{State: "GRANT", Name: "CONNECT SQL"}
 // CreateLogin makes a login or role with all that belongs to it, or nothing of it.
 func CreateLogin(l ag.Login) Secret {
 	name := Ident(l.Name)
-	made := ag.Login{Name: l.Name, Kind: l.Kind, SID: l.SID, Hash: l.Hash, Database: l.Database, Language: l.Language, Permissions: []ag.ServerPermission{connectSQL}}
+	made := ag.Login{
+		Name:        l.Name,
+		Kind:        l.Kind,
+		SID:         l.SID,
+		Hash:        l.Hash,
+		Database:    l.Database,
+		Language:    l.Language,
+		Permissions: []ag.ServerPermission{connectSQL},
+	}
 	with := "DEFAULT_DATABASE = " + Ident(l.Database)
 	if l.Language != "" {
 		with += ", DEFAULT_LANGUAGE = " + Ident(l.Language)
@@ -92,9 +112,11 @@ func CreateLogin(l ag.Login) Secret {
 	case ag.LoginWindows, ag.LoginWindowsGroup:
 		create = "CREATE LOGIN " + name + " FROM WINDOWS WITH " + with
 	case ag.LoginEntra, ag.LoginEntraGroup:
-		create = "CREATE LOGIN " + name + " FROM EXTERNAL PROVIDER" // takes no options: the next look finds them to differ
+		// takes no options: the next look finds them to differ
+		create = "CREATE LOGIN " + name + " FROM EXTERNAL PROVIDER"
 	case ag.LoginSQL:
-		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(l.Hash) + " HASHED, SID = 0x" + strings.ToUpper(plainHex(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
+		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(l.Hash) + " HASHED, SID = 0x" +
+			strings.ToUpper(plainHex(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
 	}
 	whole, memberships := changes(made, l)
 	if l.InDirectory() {
@@ -103,12 +125,15 @@ func CreateLogin(l ag.Login) Secret {
 	return atOnce(append([]string{create}, whole...), memberships)
 }
 
-// sameAccount fails unless a new login from a directory has the SID of its source. CREATE LOGIN takes only the name, which the
-// directory may have given to another account since.
+// sameAccount fails unless a new login from a directory has the SID of its source. CREATE LOGIN takes only the name,
+// which the directory may have given to another account since.
 func sameAccount(l ag.Login) string {
-	const why = "the directory has given this name to another account or group (another SID), which must not get the rights of the old one. " +
-		"Drop the old login where it exists. If the new account needs access, create its login on the primary and grant its rights"
-	return when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+strings.ToUpper(plainHex(l.SID))+")",
+	const why = "the directory has given this name to another account or group (another SID), " +
+		"which must not get the rights of the old one. " +
+		"Drop the old login where it exists. If the new account needs access, create its login on the primary and " +
+		"grant its rights"
+	return when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+
+		strings.ToUpper(plainHex(l.SID))+")",
 		"THROW 51000, "+Literal(why)+", 1")
 }
 

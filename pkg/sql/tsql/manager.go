@@ -40,7 +40,8 @@ ORDER BY r.replica_server_name`,
 // ManagerStateSets is the number of result sets of [ManagerState].
 const ManagerStateSets = 3
 
-const oldestAlter = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER AVAIL%') AS alter_ms"
+const oldestAlter = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER " +
+	"AVAIL%') AS alter_ms"
 
 // OldestAlter reads how long the oldest ALTER AVAILABILITY GROUP has been running: one row, with NULL if none runs.
 func OldestAlter() string { return "SELECT " + oldestAlter }
@@ -161,7 +162,8 @@ const MaxServerMemoryColumn = "max_server_memory"
 
 // MaxServerMemory reads how much memory the server's own memory manager may take.
 func MaxServerMemory() string {
-	return "SELECT CONVERT(bigint, value_in_use) AS " + MaxServerMemoryColumn + " FROM sys.configurations WHERE configuration_id = 1544;"
+	return "SELECT CONVERT(bigint, value_in_use) AS " + MaxServerMemoryColumn +
+		" FROM sys.configurations WHERE configuration_id = 1544;"
 }
 
 // SetMaxServerMemory sets it, and leaves it as it was whether advanced options are shown.

@@ -12,7 +12,11 @@ import (
 func TestServerName_IsRegisteredAnew(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ name, registered, want string }{
-		{name: "with an old name", registered: "it's", want: "EXEC sp_dropserver N'it''s';\nEXEC sp_addserver N'ag1-0', N'local';"},
+		{
+			name:       "with an old name",
+			registered: "it's",
+			want:       "EXEC sp_dropserver N'it''s';\nEXEC sp_addserver N'ag1-0', N'local';",
+		},
 		{name: "without one", registered: "", want: "EXEC sp_addserver N'ag1-0', N'local';"},
 	} {
 		if diff := cmp.Diff(tt.want, tsql.RenameServer(tt.registered, "ag1-0")); diff != "" {
@@ -46,7 +50,8 @@ func TestManagersReadings_AskForTheirSetsOfOneGroup(t *testing.T) {
 // The write lease waits for this answer, and that view has a row for each database and replica.
 func TestManagerState_DoesNotReadTheStatesOfDatabases(t *testing.T) {
 	t.Parallel()
-	if text := tsql.ManagerState("ag1"); strings.Contains(text, "database_replica") || strings.Contains(text, "availability_databases") {
+	if text := tsql.ManagerState("ag1"); strings.Contains(text, "database_replica") ||
+		strings.Contains(text, "availability_databases") {
 		t.Errorf("it takes longer with each database:\n%s", text)
 	}
 }

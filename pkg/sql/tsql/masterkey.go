@@ -14,34 +14,44 @@ const MsgKeyTrigger = 50581
 
 const isMasterKey = "k.name = N'##MS_DatabaseMasterKey##'"
 
-// DatabaseMasterKey reads [KeyFamily], [DatabaseGrouped] and [KeyModified], which is NULL without a master key. It runs no code of the
-// database. The source is Microsoft's page for sys.symmetric_keys.
+// DatabaseMasterKey reads [KeyFamily], [DatabaseGrouped] and [KeyModified], which is NULL without a master key. It runs
+// no code of the database. The source is Microsoft's page for sys.symmetric_keys.
 func DatabaseMasterKey(database string) string {
 	return batch(boundedWaits, "SELECT "+guidText(recovery("family_guid", notRestored))+` AS family,
   CONVERT(bit, CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END) AS `+DatabaseGrouped+`,
-  (SELECT CONVERT(nvarchar(30), k.modify_date, 126) FROM `+Ident(database)+".sys.symmetric_keys AS k WHERE "+isMasterKey+`) AS modified
+  (SELECT CONVERT(nvarchar(30), k.modify_date, 126) FROM `+Ident(database)+".sys.symmetric_keys AS k WHERE "+
+		isMasterKey+
+		`) AS modified
 FROM sys.databases AS d
 WHERE d.database_id = DB_ID(`+Literal(database)+")")
 }
 
-// CreateDatabaseMasterKey creates the master key of the current database, unless it has one (Microsoft, CREATE MASTER KEY). A trigger
-// runs in this session and may be able to read the batch, so the statement does not run where it would fire one.
+// CreateDatabaseMasterKey creates the master key of the current database, unless it has one (Microsoft,
+// CREATE MASTER KEY). A trigger runs in this session and may be able to read the batch, so the statement
+// does not run where it would fire one.
 func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 	const triggered = `EXISTS (SELECT 1 FROM sys.triggers AS t JOIN sys.trigger_events AS e ON e.object_id = t.object_id
   WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'CREATE_MASTER_KEY')`
-	return InDatabase{batch(boundedWaits, when("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
-		when(triggered, fmt.Sprintf("THROW %d, N'The database has a trigger for CREATE_MASTER_KEY.', 1", MsgKeyTrigger)),
-		"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(string(password))))}
+	return InDatabase{
+		batch(boundedWaits, when("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
+			when(triggered,
+				fmt.Sprintf("THROW %d, N'The database has a trigger for CREATE_MASTER_KEY.', 1", MsgKeyTrigger)),
+			"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(string(password)))),
+	}
 }
 
-// ProveMasterKeyPassword fails unless the password opens the master key of a database (Microsoft, OPEN MASTER KEY). That is no event for
-// triggers, so it needs no confined session, which a new primary cannot have until the database has its owner again.
+// ProveMasterKeyPassword fails unless the password opens the master key of a database (Microsoft, OPEN
+// MASTER KEY). That is no event for triggers, so it needs no confined session, which a new primary cannot
+// have until the database has its owner again.
 func ProveMasterKeyPassword(database string, password ag.Password) Secret {
-	return secret(boundedWaits, "USE "+Ident(database), "OPEN MASTER KEY DECRYPTION BY PASSWORD = "+Literal(string(password)), "CLOSE MASTER KEY")
+	return secret(boundedWaits, "USE "+Ident(database),
+		"OPEN MASTER KEY DECRYPTION BY PASSWORD = "+Literal(string(password)), "CLOSE MASTER KEY")
 }
 
-// StoreMasterKeyPassword lets this server open the master key of a database. It does not check the password, and fails for one that
-// is stored already (Microsoft, sp_control_dbmasterkey_password).
+// StoreMasterKeyPassword lets this server open the master key of a database. It does not check the password, and fails
+// for one that is stored already (Microsoft, sp_control_dbmasterkey_password).
 func StoreMasterKeyPassword(database string, password ag.Password) Secret {
-	return secret(boundedWaits, "EXEC sys.sp_control_dbmasterkey_password @db_name = "+Literal(database)+", @password = "+Literal(string(password))+", @action = N'add'")
+	return secret(boundedWaits,
+		"EXEC sys.sp_control_dbmasterkey_password @db_name = "+Literal(database)+", @password = "+
+			Literal(string(password))+", @action = N'add'")
 }

@@ -82,7 +82,8 @@ ORDER BY r.replica_server_name`,
   s.redo_queue_size,
   s.redo_rate,
   s.secondary_lag_seconds
-` + copies + `LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
+` + copies +
+			`LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
 WHERE g.name = ` + g + `
 ORDER BY r.replica_server_name, a.database_name`,
 		// 5 user databases of this server.
@@ -116,7 +117,8 @@ LEFT JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id`,
 // seedings gives copied_bytes and total_bytes only while data flows, or is about to.
 func seedings(group string) string {
 	stream := func(what string) string {
-		return "(SELECT SUM(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " + ofServer("p.local_database_name") + " = d.database_name)"
+		return "(SELECT SUM(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
+			ofServer("p.local_database_name") + " = d.database_name)"
 	}
 	return `SELECT TOP (200) r.replica_server_name,
   d.database_name,

@@ -25,8 +25,8 @@ func Configure(option string, value int64) string {
 	return batch("EXEC sp_configure " + Literal(option) + ", " + strconv.FormatInt(value, 10))
 }
 
-// Reconfigure installs all stored values that need no restart, or none if it refuses one. It never has WITH OVERRIDE, which turns
-// off the server's checks.
+// Reconfigure installs all stored values that need no restart, or none if it refuses one. It never has WITH OVERRIDE,
+// which turns off the server's checks.
 func Reconfigure() string { return batch("RECONFIGURE") }
 
 // LastingFilePath is the column of [LastingFiles].

@@ -8,10 +8,12 @@ const CompatibilityLevel = "compatibility_level"
 func Product() string {
 	return batch(`SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS `+TargetVersion+`,
   CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS `+TargetEdition,
-		`SELECT d.name, CONVERT(int, d.compatibility_level) AS `+CompatibilityLevel+`, d.is_auto_close_on AS `+DatabaseAutoClose+`,
+		`SELECT d.name, CONVERT(int, d.compatibility_level) AS `+CompatibilityLevel+`, d.is_auto_close_on AS `+
+			DatabaseAutoClose+`,
   `+dataPages+` AS `+DatabasePages+`
 FROM sys.databases AS d WHERE d.database_id > 4 ORDER BY d.name`)
 }
 
 // dataPages is the size of the data files of database d, in pages of 8 KiB.
-const dataPages = "(SELECT SUM(CONVERT(bigint, m.size)) FROM sys.master_files AS m WHERE m.database_id = d.database_id AND m.type = 0)"
+const dataPages = "(SELECT SUM(CONVERT(bigint, m.size)) FROM sys.master_files AS m WHERE m.database_id = " +
+	"d.database_id AND m.type = 0)"

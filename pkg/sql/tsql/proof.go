@@ -7,11 +7,13 @@ const Marker = "kubectl-mssql.marker"
 func SetMarker(value string) InDatabase {
 	const name = "@name = N'" + Marker + "'"
 	return InDatabase{batch(boundedWaits,
-		when("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")", "EXEC sys.sp_dropextendedproperty "+name),
+		when("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")",
+			"EXEC sys.sp_dropextendedproperty "+name),
 		"EXEC sys.sp_addextendedproperty "+name+", @value = "+Literal(value))}
 }
 
-// ReadMarker reads [Marker] of a database as the column marker. It returns no row if there is none, and runs no code of the database.
+// ReadMarker reads [Marker] of a database as the column marker. It returns no row if there is none, and
+// runs no code of the database.
 func ReadMarker(database string) string {
 	return batch(boundedWaits, "SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker))
@@ -26,13 +28,16 @@ func CheckDatabase(name string, physicalOnly bool) string {
 	return batch("DBCC CHECKDB (" + Literal(name) + ") WITH " + options)
 }
 
-// CheckProgress returns in the column done how far the running DBCC statement is, in millionths (page sys.dm_exec_requests).
+// CheckProgress returns in the column done how far the running DBCC statement is, in millionths (page
+// sys.dm_exec_requests).
 func CheckProgress() string {
-	return batch("SET NOCOUNT ON", "SELECT CONVERT(int, r.percent_complete * 10000) AS done FROM sys.dm_exec_requests AS r WHERE r.command LIKE N'DBCC%'")
+	return batch("SET NOCOUNT ON",
+		"SELECT CONVERT(int, r.percent_complete * 10000) AS done FROM sys.dm_exec_requests AS r WHERE "+
+			"r.command LIKE N'DBCC%'")
 }
 
-// LastChecks returns in the column checked when each user database last passed DBCC CHECKDB, in UTC. That is about 1900 if it
-// never has (FG2 18.6, page DATABASEPROPERTYEX). Databases with AUTO_CLOSE are left closed.
+// LastChecks returns in the column checked when each user database last passed DBCC CHECKDB, in UTC. That is about 1900
+// if it never has (FG2 18.6, page DATABASEPROPERTYEX). Databases with AUTO_CLOSE are left closed.
 func LastChecks() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), CONVERT(datetime, DATABASEPROPERTYEX(d.name, 'LastGoodCheckDbTime'))) AS checked

@@ -11,39 +11,45 @@ func Ident(name string) string {
 	return "[" + strings.ReplaceAll(name, "]", "]]") + "]"
 }
 
-// Literal quotes text as a Unicode string literal: ' is doubled. SQL Server takes a backslash before a line break out of
-// a literal, together with the break, so these two are doubled as well.
+// Literal quotes text as a Unicode string literal: ' is doubled. SQL Server takes a backslash before a line break out
+// of a literal, together with the break, so these two are doubled as well.
 func Literal(text string) string { return "N'" + inLiteral.Replace(text) + "'" }
 
 var inLiteral = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
 
-// ofServer gives a text column the server's collation. Names have that collation, and catalog words such as type and state have
-// another. That of the groups' views is not documented. Columns of different collations cannot be joined or compared (Msg 468).
+// ofServer gives a text column the server's collation. Names have that collation, and catalog words such
+// as type and state have another. That of the groups' views is not documented. Columns of different
+// collations cannot be joined or compared (Msg 468).
 func ofServer(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
 
-// userDatabases are those of people. A database snapshot has a row of its own, and can neither join a group nor be backed up.
+// userDatabases are those of people. A database snapshot has a row of its own, and can neither join a
+// group nor be backed up.
 const userDatabases = "d.database_id > 4 AND d.source_database_id IS NULL"
 
-// recovery reads a column of sys.database_recovery_status for the database d where the condition holds; CASE keeps the view
-// from looking at others.
+// recovery reads a column of sys.database_recovery_status for the database d where the condition holds; CASE keeps the
+// view from looking at others.
 func recovery(column, condition string) string {
-	return "CASE WHEN " + condition + " THEN (SELECT f." + column + " FROM sys.database_recovery_status AS f WHERE f.database_id = d.database_id) END"
+	return "CASE WHEN " + condition + " THEN (SELECT f." + column +
+		" FROM sys.database_recovery_status AS f WHERE f.database_id = d.database_id) END"
 }
 
 // Conditions for [recovery].
 const (
-	// notAutoClose: reading opens a database with AUTO_CLOSE, which clears all cached plans of the server when it closes again.
+	// notAutoClose: reading opens a database with AUTO_CLOSE, which clears all cached plans of the server
+	// when it closes again.
 	// A group has none.
 	notAutoClose = "d.is_auto_close_on = 0"
 	// notRestored: a RESTORE locks its database. A reader waits for its end, or makes it fail by a deadlock. What
 	// belongs to a group cannot be restored.
 	notRestored = "(d.state <> 1 OR d.replica_id IS NOT NULL)"
 	// notRestoredHere: a secondary also has copies that are RESTORING because their database has left the group.
-	notRestoredHere = "(d.state <> 1 OR d.replica_id IS NOT NULL OR EXISTS (SELECT 1 FROM sys.dm_hadr_availability_replica_states AS rs WHERE rs.is_local = 1 AND rs.role <> 1))"
+	notRestoredHere = "(d.state <> 1 OR d.replica_id IS NOT NULL OR EXISTS (SELECT 1 FROM " +
+		"sys.dm_hadr_availability_replica_states AS rs WHERE rs.is_local = 1 AND rs.role <> 1))"
 )
 
-// boundedWaits begins what is read in sessions that stay open for days: each statement from there on waits for a lock for five
-// seconds and then fails with 1222. A transaction that a person has forgotten would hold up such a session for as long.
+// boundedWaits begins what is read in sessions that stay open for days: each statement from there on
+// waits for a lock for five seconds and then fails with 1222. A transaction that a person has forgotten
+// would hold up such a session for as long.
 const boundedWaits = "SET LOCK_TIMEOUT 5000"
 
 // Binary writes bytes as a hexadecimal constant; no bytes are 0x.
@@ -88,7 +94,8 @@ func when(condition string, statements ...string) string {
 	return "IF " + condition + "\nBEGIN\n" + indent(batch(statements...)) + "\nEND"
 }
 
-// indent moves the lines of a batch to the right. A line break in a literal or in a name is a user's text, and stays as it is.
+// indent moves the lines of a batch to the right. A line break in a literal or in a name is a user's
+// text, and stays as it is.
 func indent(text string) string {
 	var b strings.Builder
 	b.WriteString("  ")

@@ -5,10 +5,11 @@ import (
 	"time"
 )
 
-// A replacement knows its two databases by database_guid, which RESTORE generates for each new database and a rename keeps.
+// A replacement knows its two databases by database_guid, which RESTORE generates for each new database
+// and a rename keeps.
 
-// Columns of [Identities]. It also has [DatabaseName], [DatabaseFamily], [DatabaseGrouped], [DatabaseModel], [DatabaseLogChain],
-// [DatabaseOwner], [DatabaseTrustworthy] and [DatabaseChaining].
+// Columns of [Identities]. It also has [DatabaseName], [DatabaseFamily], [DatabaseGrouped], [DatabaseModel],
+// [DatabaseLogChain], [DatabaseOwner], [DatabaseTrustworthy] and [DatabaseChaining].
 const (
 	// IdentityAsked is the name as it was asked for.
 	IdentityAsked = "asked"
@@ -65,8 +66,8 @@ func (r Replacement) Prepare() string {
 	return onlyIf(outside(r.Staged, r.New), untilError(statements...))
 }
 
-// Swap takes the old database out of the group and exchanges the names, unless until has passed (R5). It continues a swap that
-// was interrupted. The old database is read-only afterwards, and so is a new one that belongs in the group.
+// Swap takes the old database out of the group and exchanges the names, unless until has passed (R5). It continues a
+// swap that was interrupted. The old database is read-only afterwards, and so is a new one that belongs in the group.
 // It is refused during an encryption scan of either, which would make it fail halfway.
 func (r Replacement) Swap(until time.Time) string {
 	allowed := outside(r.Staged, r.New) + " AND " + hasNoScan(r.Staged)
@@ -75,7 +76,10 @@ func (r Replacement) Swap(until time.Time) string {
 		allowed += " AND " + hasNoScan(r.Name)
 		allowed += " AND (" + outside(r.Kept, r.Old) + " OR " + named(r.Name, r.Old, "") + " AND " + free(r.Kept) + ")"
 		if r.Group != "" {
-			statements = append(statements, when(named(r.Name, r.Old, " AND d.replica_id IS NOT NULL"), alter(r.Group, "REMOVE DATABASE "+Ident(r.Name))))
+			statements = append(statements, when(
+				named(r.Name, r.Old, " AND d.replica_id IS NOT NULL"),
+				alter(r.Group, "REMOVE DATABASE "+Ident(r.Name)),
+			))
 		}
 		statements = append(statements, r.setAside())
 	}
@@ -108,17 +112,22 @@ func (r Replacement) SettleNew() string {
 	return onlyIf(outside(r.Name, r.New), untilError(r.putInPlace(r.Name)))
 }
 
-// Join adds the new database to the group. A group takes no read-only database (1466), so it accepts writes from just before
-// that statement on. If it has not joined, it is read-only again.
+// Join adds the new database to the group. A group takes no read-only database (1466), so it accepts writes from just
+// before that statement on. If it has not joined, it is read-only again.
 func (r Replacement) Join(until time.Time) string {
 	return r.guard(until).Wrap(refuseUnless(outside(r.Name, r.New)),
-		try(batch(set(r.Name, "READ_WRITE"+endingSessions), r.switchBroker(r.Name, true), alter(r.Group, "ADD DATABASE "+Ident(r.Name))),
+		try(batch(
+			set(r.Name, "READ_WRITE"+endingSessions),
+			r.switchBroker(r.Name, true),
+			alter(r.Group, "ADD DATABASE "+Ident(r.Name)),
+		),
 			when(outside(r.Name, r.New), set(r.Name, "READ_ONLY"+endingSessions))))
 }
 
 // DropNew drops the new database, which has a name and has never been open to applications.
 func (r Replacement) DropNew(name string) string {
-	return onlyIf(outside(name, r.New), untilError(set(name, "RESTRICTED_USER"+endingSessions), "DROP DATABASE "+Ident(name)))
+	return onlyIf(outside(name, r.New),
+		untilError(set(name, "RESTRICTED_USER"+endingSessions), "DROP DATABASE "+Ident(name)))
 }
 
 func (r Replacement) guard(until time.Time) Guard {
@@ -131,8 +140,8 @@ const endingSessions = " WITH ROLLBACK IMMEDIATE"
 
 func set(name, option string) string { return "ALTER DATABASE " + Ident(name) + " SET " + option }
 
-// alone ends all other sessions in a database and changes it. It works from inside, so that no application takes the only
-// connection meanwhile.
+// alone ends all other sessions in a database and changes it. It works from inside, so that no application takes the
+// only connection meanwhile.
 func alone(name, to string, readOnly bool, afterRename ...string) string {
 	statements := []string{Open(name), set(name, "SINGLE_USER"+endingSessions)}
 	if to != name {
@@ -150,8 +159,10 @@ func free(name string) string { return "DB_ID(" + Literal(name) + ") IS NULL" }
 func outside(name, guid string) string { return named(name, guid, " AND d.replica_id IS NULL") }
 
 func named(name, guid, more string) string {
-	return "EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID(" + Literal(name) + ") AND CONVERT(nvarchar(36), " +
-		recovery("database_guid", "d.state = 0 AND d.database_id = DB_ID("+Literal(name)+")") + ") = " + Literal(guid) + more + ")"
+	return "EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID(" + Literal(name) +
+		") AND CONVERT(nvarchar(36), " +
+		recovery("database_guid", "d.state = 0 AND d.database_id = DB_ID("+Literal(name)+")") + ") = " + Literal(guid) +
+		more + ")"
 }
 
 func refuseUnless(condition string) string {
@@ -162,5 +173,6 @@ func refuseUnless(condition string) string {
 func untilError(statements ...string) string { return try(batch(statements...), "") }
 
 func try(statements, onError string) string {
-	return "BEGIN TRY\n" + indent(statements) + "\nEND TRY\nBEGIN CATCH\n" + indent(batch(onError, "THROW")) + "\nEND CATCH"
+	return "BEGIN TRY\n" + indent(statements) + "\nEND TRY\nBEGIN CATCH\n" + indent(batch(onError, "THROW")) +
+		"\nEND CATCH"
 }

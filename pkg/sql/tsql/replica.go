@@ -43,7 +43,8 @@ func ModifyReplicaURL(group, server, url string) string {
 
 // ModifyReplicaMode changes the availability mode; not from or to CONFIGURATION_ONLY (47112).
 func ModifyReplicaMode(guard Guard, server string, mode ag.Mode) string {
-	return guard.Wrap(alter(guard.Group, "MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")"))
+	return guard.Wrap(alter(guard.Group,
+		"MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")"))
 }
 
 // ModifyReplicaReadable opens or closes a secondary for readers.
@@ -55,7 +56,10 @@ func ModifyReplicaReadable(group string, r Replica) string {
 // one never ends (FG 4.10, 19495). AUTOMATIC alone does nothing where it is set already, so
 // that MANUAL comes first; it cancels what is being seeded to that replica.
 func RetrySeeding(group, server string) []string {
-	return []string{modifyReplica(group, server, "SEEDING_MODE = MANUAL"), modifyReplica(group, server, "SEEDING_MODE = AUTOMATIC")}
+	return []string{
+		modifyReplica(group, server, "SEEDING_MODE = MANUAL"),
+		modifyReplica(group, server, "SEEDING_MODE = AUTOMATIC"),
+	}
 }
 
 func modifyReplica(group, server, option string) string {

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// A restore gives the first file of its database a name that nothing else has. That name proves which database the restore has
-// created: it can be read while the database is RESTORING, and it survives a rename. No statement here has REPLACE.
+// A restore gives the first file of its database a name that nothing else has. That name proves which
+// database the restore has created: it can be read while the database is RESTORING, and it survives a
+// rename. No statement here has REPLACE.
 
 // Move puts a file of a backup in another place.
 type Move struct{ Logical, Path string }
@@ -20,8 +21,8 @@ type RestoreStep struct {
 	Devices []string
 	// Position is the number of the set in devices that can hold several, or 0.
 	Position int
-	// Creates is true for the full backup. It is refused if the name is taken, and any other step unless the database of that
-	// name has FirstFile and is RESTORING.
+	// Creates is true for the full backup. It is refused if the name is taken, and any other step unless the database
+	// of that name has FirstFile and is RESTORING.
 	Creates bool
 	Log     bool
 	Moves   []Move
@@ -51,11 +52,12 @@ func Restore(s RestoreStep) string {
 	if s.Creates {
 		allowed = "DB_ID(" + Literal(s.Database) + ") IS NULL"
 	}
-	return onlyIf(allowed, "RESTORE "+what+" "+Ident(s.Database)+" FROM "+disks(s.Devices)+" WITH "+strings.Join(options, ", "))
+	return onlyIf(allowed,
+		"RESTORE "+what+" "+Ident(s.Database)+" FROM "+disks(s.Devices)+" WITH "+strings.Join(options, ", "))
 }
 
-// RecoverRestored opens the database of a restore. Nothing can be applied to it afterwards. Without keepChanges, SQL Server drops
-// the tables of change data capture from a database that has another name or server than its backup.
+// RecoverRestored opens the database of a restore. Nothing can be applied to it afterwards. Without keepChanges, SQL
+// Server drops the tables of change data capture from a database that has another name or server than its backup.
 func RecoverRestored(database, firstFile string, keepChanges bool) string {
 	statement := "RESTORE DATABASE " + Ident(database) + " WITH RECOVERY"
 	if keepChanges {
@@ -74,7 +76,8 @@ func onlyIf(condition, statement string) string {
 }
 
 func createdBy(database, firstFile, state string) string {
-	return "EXISTS (SELECT 1" + withFirstFile(firstFile) + " AND d.database_id = DB_ID(" + Literal(database) + ") AND d.replica_id IS NULL AND " + state + ")"
+	return "EXISTS (SELECT 1" + withFirstFile(firstFile) + " AND d.database_id = DB_ID(" + Literal(database) +
+		") AND d.replica_id IS NULL AND " + state + ")"
 }
 
 // withFirstFile leaves out the folder, which the server may spell in its own way. name must be ASCII.
@@ -91,8 +94,8 @@ func disks(files []string) string {
 	return strings.Join(all, ", ")
 }
 
-// RedoStart is a column of [RestoredDatabase]: the LSN at which the next log must continue, as text. It is NULL until a full
-// backup is restored.
+// RedoStart is a column of [RestoredDatabase]: the LSN at which the next log must continue, as text. It is NULL until a
+// full backup is restored.
 const RedoStart = "redo_start"
 
 // Captures is a column of [RestoredDatabase]: whether change data capture is on.
@@ -125,7 +128,8 @@ func BackupFiles(devices []string, position int) string {
 
 // DatabaseFiles lists the files that a database has, with [FileID] and [FileLogical].
 func DatabaseFiles(database string) string {
-	return batch("SELECT m.file_id AS FileId, m.name AS LogicalName FROM sys.master_files AS m WHERE m.database_id = DB_ID(" + Literal(database) + ")")
+	return batch("SELECT m.file_id AS FileId, m.name AS LogicalName FROM sys.master_files AS m WHERE " +
+		"m.database_id = DB_ID(" + Literal(database) + ")")
 }
 
 // Columns of [RestoreTarget].
@@ -135,8 +139,8 @@ const (
 	TargetThumbprint = "thumbprint"
 )
 
-// RestoreTarget reads what decides whether a server can restore a backup, in two result sets: its version and edition, and
-// the certificates whose private keys it has.
+// RestoreTarget reads what decides whether a server can restore a backup, in two result sets: its version and edition,
+// and the certificates whose private keys it has.
 func RestoreTarget() string {
 	return batch(`SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS version,
   CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition`,
@@ -152,13 +156,18 @@ func SetRecoverySimple(name string) string {
 const RestoredMark = "kubectl-mssql.restored"
 
 func dropMark() string {
-	return when("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(RestoredMark)+")",
-		"EXEC sys.sp_dropextendedproperty @name = "+Literal(RestoredMark))
+	return when(
+		"EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(RestoredMark)+")",
+		"EXEC sys.sp_dropextendedproperty @name = "+Literal(RestoredMark),
+	)
 }
 
 // MarkRestored sets [RestoredMark] in the current database.
 func MarkRestored(value string) InDatabase {
-	return InDatabase{batch(dropMark(), "EXEC sys.sp_addextendedproperty @name = "+Literal(RestoredMark)+", @value = "+Literal(value))}
+	return InDatabase{
+		batch(dropMark(),
+			"EXEC sys.sp_addextendedproperty @name = "+Literal(RestoredMark)+", @value = "+Literal(value)),
+	}
 }
 
 // UnmarkRestored removes [RestoredMark] from the current database, if it has it.
@@ -168,7 +177,8 @@ const containedAuthentication = "N'contained database authentication'"
 
 // HasContainedAuthentication has a row if the server can have contained databases.
 func HasContainedAuthentication() string {
-	return batch("SELECT c.name FROM sys.configurations AS c WHERE c.name = " + containedAuthentication + " AND CONVERT(bigint, c.value_in_use) = 1")
+	return batch("SELECT c.name FROM sys.configurations AS c WHERE c.name = " + containedAuthentication +
+		" AND CONVERT(bigint, c.value_in_use) = 1")
 }
 
 // EnableContainedAuthentication lets the server restore contained databases (12824).

@@ -25,7 +25,10 @@ func TestSecret_DoesNotAppearHoweverItIsPrinted(t *testing.T) {
 	}
 	for _, printed := range []string{
 		fmt.Sprint(s), fmt.Sprintf("%s %v %+v %#v %q %x %d", s, s, s, s, s, s, s), fmt.Sprint(&s),
-		fmt.Sprintf("%+v %#v", struct{ s tsql.Secret }{s}, []tsql.Secret{s}), fmt.Errorf("run %v", s).Error(), log.String(), string(text),
+		fmt.Sprintf("%+v %#v", struct{ s tsql.Secret }{s}, []tsql.Secret{s}),
+		fmt.Errorf("run %v", s).Error(),
+		log.String(),
+		string(text),
 	} {
 		if strings.Contains(printed, "hidden") || strings.Contains(printed, "68696464") {
 			t.Errorf("printed as %s", printed)

@@ -20,9 +20,9 @@ const (
 	StatisticsSets
 )
 
-// Statistics reads the figures for the metrics of SQL Server itself, with the performance counters of these names. It enters no
-// database, so it also works on a secondary that cannot be read. It needs VIEW SERVER STATE. The session keeps its
-// options: it takes no shared locks and loses every deadlock.
+// Statistics reads the figures for the metrics of SQL Server itself, with the performance counters of these names. It
+// enters no database, so it also works on a secondary that cannot be read. It needs VIEW SERVER STATE. The session
+// keeps its options: it takes no shared locks and loses every deadlock.
 func Statistics(counters []string) string {
 	names := make([]string, len(counters))
 	for i, c := range counters {
@@ -41,11 +41,15 @@ FROM sys.dm_os_process_memory`,
 FROM sys.dm_os_sys_memory`,
 		`SELECT RTRIM(object_name) AS object_name, RTRIM(counter_name) AS counter_name, RTRIM(instance_name) AS instance_name, cntr_value
 FROM sys.dm_os_performance_counters
-WHERE counter_name IN (`+strings.Join(names, ", ")+`)`,
+WHERE counter_name IN (`+strings.Join(
+			names,
+			", ",
+		)+`)`,
 		`SELECT database_id, name, state_desc, log_reuse_wait_desc FROM sys.databases ORDER BY database_id`,
 		`SELECT database_id, COUNT(*) AS sessions FROM sys.dm_exec_sessions WHERE is_user_process = 1 GROUP BY database_id`,
 		`SELECT database_id, SUM(num_of_reads) AS num_of_reads, SUM(io_stall_read_ms) AS io_stall_read_ms,
   SUM(num_of_writes) AS num_of_writes, SUM(io_stall_write_ms) AS io_stall_write_ms
 FROM sys.dm_io_virtual_file_stats(NULL, NULL)
-GROUP BY database_id`)
+GROUP BY database_id`,
+	)
 }

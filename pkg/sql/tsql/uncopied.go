@@ -34,8 +34,8 @@ WHERE CONVERT(bigint, value_in_use) = 1
 const InventoryMaxDOP = "max_dop"
 
 // Inventory reads the users that people have made in master and in msdb, with the columns of [Uncopied], and then the
-// option "max degree of parallelism". Users that stand for a certificate, or own one, are left out: by design each replica has
-// those of the other ones.
+// option "max degree of parallelism". Users that stand for a certificate, or own one, are left out: by design each
+// replica has those of the other ones.
 func Inventory() string {
 	users := func(database string) string {
 		return `SELECT ` + Literal("user in "+database) + ` AS kind,
@@ -46,5 +46,6 @@ WHERE p.principal_id > 4 AND p.type IN ('S', 'U', 'G', 'E', 'X')
 ORDER BY p.name`
 	}
 	return batch("SET NOCOUNT ON", users("master"), users("msdb"),
-		"SELECT CONVERT(nvarchar(20), value_in_use) AS max_dop\nFROM sys.configurations\nWHERE name = N'max degree of parallelism'")
+		"SELECT CONVERT(nvarchar(20), value_in_use) AS max_dop\nFROM sys.configurations\n"+
+			"WHERE name = N'max degree of parallelism'")
 }

@@ -119,8 +119,11 @@ func TestNewCertificateTask_NamesTheCause(t *testing.T) {
 		"> of PowerShell 5":     {secret: changed{privateKeyKey: asUTF16(mark + key)}, want: errSavedAsText},
 		"> of PowerShell 7":     {secret: changed{certificateKey: string([]rune(certificate))}, want: errSavedAsText},
 		"a trailing blank":      {secret: changed{passwordKey: certfiles.Password + " \r\n"}, want: errPaddedPassword},
-		"quotes":                {secret: changed{passwordKey: `"` + certfiles.Password + `"`}, want: errPaddedPassword},
-		"two lines":             {secret: changed{passwordKey: "a\nb"}, want: textfile.ErrSecretLines},
+		"quotes": {
+			secret: changed{passwordKey: `"` + certfiles.Password + `"`},
+			want:   errPaddedPassword,
+		},
+		"two lines": {secret: changed{passwordKey: "a\nb"}, want: textfile.ErrSecretLines},
 		"PEM in UTF-16 without a mark": {
 			secret: changed{certificateKey: asUTF16(sample("first.pem"))},
 			want:   textfile.ErrSecretUnmarked,
@@ -149,10 +152,12 @@ func TestNewCertificateTask_KeepsWhatSQLServerMayAccept(t *testing.T) {
 
 	for name, secret := range map[string]changed{
 		"a negative serial number": {
-			certificateKey: sample("first-negative-serial.cer"), passwordKey: certfiles.Password,
+			certificateKey: sample("first-negative-serial.cer"),
+			passwordKey:    certfiles.Password,
 		},
 		"quotes, a tab and a blank that belong to the password": {
-			privateKeyKey: sample("first-odd-password.pvk"), passwordKey: "\"right\tpassword\" ",
+			privateKeyKey: sample("first-odd-password.pvk"),
+			passwordKey:   "\"right\tpassword\" ",
 		},
 		"a password that does not open the key here": {passwordKey: "another "},
 	} {
@@ -179,7 +184,9 @@ func FuzzNewCertificateTask_GivesOnlyCleanFiles(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, certificateFile, keyFile, password []byte) {
 		task, err := changed{
-			certificateKey: string(certificateFile), privateKeyKey: string(keyFile), passwordKey: string(password),
+			certificateKey: string(certificateFile),
+			privateKeyKey:  string(keyFile),
+			passwordKey:    string(password),
 		}.read(t)
 		if err != nil {
 			return

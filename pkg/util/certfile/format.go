@@ -144,7 +144,9 @@ func recognizePEM(text string) file {
 // withPlainLines removes indentation, and the byte order marks of files that were joined.
 func withPlainLines(text string) []byte {
 	var plain []byte
-	for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' || r == '\ufeff' }) {
+	for line := range strings.FieldsFuncSeq(text, func(r rune) bool {
+		return r == '\r' || r == '\n' || r == '\ufeff'
+	}) {
 		plain = append(plain, strings.TrimSpace(line)+"\n"...)
 	}
 

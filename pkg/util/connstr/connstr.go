@@ -103,7 +103,13 @@ func (t Target) address(scheme string) string {
 	if t.Integrated {
 		return scheme + "://" + net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port)))
 	}
-	return fmt.Sprintf("%s://%s:%s@%s", scheme, escaped(t.Login), escaped(t.Password), net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port))))
+	return fmt.Sprintf(
+		"%s://%s:%s@%s",
+		scheme,
+		escaped(t.Login),
+		escaped(t.Password),
+		net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port))),
+	)
 }
 
 // integrated returns the value for an integrated login, and "" for any other.
@@ -114,10 +120,12 @@ func (t Target) integrated(value string) string {
 	return ""
 }
 
-// master is the database that every login can open. A string names it where its driver needs a database and the login has none.
+// master is the database that every login can open. A string names it where its driver needs a database
+// and the login has none.
 const master = "master"
 
-// goDatabase is the database for Go's driver, which refuses read-only intent without one. Microsoft's newer sqlcmd has this driver.
+// goDatabase is the database for Go's driver, which refuses read-only intent without one. Microsoft's
+// newer sqlcmd has this driver.
 func (t Target) goDatabase() string {
 	if t.ReadOnly {
 		return cmp.Or(t.Database, master)
@@ -138,11 +146,12 @@ func (t Target) url() string {
 	return t.address("sqlserver") + "?" + strings.Join(q, "&")
 }
 
-// python is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy before
-// 2.1 decodes that twice, so that a + in a password becomes a blank.
+// python is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
+// before 2.1 decodes that twice, so that a + in a password becomes a blank.
 func (t Target) python() string {
 	var q pairs
-	q.add("database", escaped(cmp.Or(t.Database, master))) // without one SQLAlchemy takes the host for the name of a DSN
+	// without one SQLAlchemy takes the host for the name of a DSN
+	q.add("database", escaped(cmp.Or(t.Database, master)))
 	q.add("driver", escaped(odbcDriver))
 	q.add("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
 	q.add("HostNameInCertificate", t.CertificateName)

@@ -19,7 +19,13 @@ func printable() string {
 }
 
 func TestGoReadsWhatIsWritten(t *testing.T) {
-	want := connstr.Target{Host: "demo-rw.data.svc", Port: 1433, Database: "a]'" + printable(), Login: "web" + printable(), Password: printable()}
+	want := connstr.Target{
+		Host:     "demo-rw.data.svc",
+		Port:     1433,
+		Database: "a]'" + printable(),
+		Login:    "web" + printable(),
+		Password: printable(),
+	}
 	s, err := want.For(connstr.Go)
 	if err != nil {
 		t.Fatal(err)
@@ -28,8 +34,13 @@ func TestGoReadsWhatIsWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.Host != want.Host || got.Port != 1433 || got.Database != want.Database || got.User != want.Login || got.Password != want.Password {
-		t.Errorf("read\n%q %q %q, want\n%q %q %q", got.Database, got.User, got.Password, want.Database, want.Login, want.Password)
+	if got.Host != want.Host ||
+		got.Port != 1433 ||
+		got.Database != want.Database ||
+		got.User != want.Login ||
+		got.Password != want.Password {
+		t.Errorf("read\n%q %q %q, want\n%q %q %q",
+			got.Database, got.User, got.Password, want.Database, want.Login, want.Password)
 	}
 	if got.Encryption != msdsn.EncryptionRequired {
 		t.Errorf("encryption is %v", got.Encryption)
@@ -37,7 +48,14 @@ func TestGoReadsWhatIsWritten(t *testing.T) {
 }
 
 func TestStrings(t *testing.T) {
-	target := connstr.Target{Host: "demo-rw.data.svc", Port: 1433, Database: "orders", Login: "web", Password: `p}"w`, Dir: "/bindings/web-connection"}
+	target := connstr.Target{
+		Host:     "demo-rw.data.svc",
+		Port:     1433,
+		Database: "orders",
+		Login:    "web",
+		Password: `p}"w`,
+		Dir:      "/bindings/web-connection",
+	}
 	for d, want := range map[connstr.Driver]string{
 		connstr.Go: "sqlserver://web:p%7D%22w@demo-rw.data.svc:1433?database=orders&encrypt=true&certificate=%2Fbindings%2Fweb-connection%2Fca.pem",
 		connstr.DotNet: `Server=tcp:demo-rw.data.svc,1433;Database="orders";User ID="web";Password="p}""w";Encrypt=True;` +
@@ -57,13 +75,21 @@ func TestStrings(t *testing.T) {
 }
 
 func TestAShellReadsWhatSqlcmdGets(t *testing.T) {
-	to := connstr.Target{Host: "demo-rw.data.svc", Port: 1433, Database: "o'r" + printable(), Login: "web" + printable(), CertificateName: "x"}
+	to := connstr.Target{
+		Host:            "demo-rw.data.svc",
+		Port:            1433,
+		Database:        "o'r" + printable(),
+		Login:           "web" + printable(),
+		CertificateName: "x",
+	}
 	line, err := to.For(connstr.Sqlcmd)
 	if err != nil {
 		t.Fatal(err)
 	}
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `sqlcmd() { printf '%s\n' "$@"; }; `+line).Output()
-	want := strings.Join([]string{"-S", "tcp:demo-rw.data.svc,1433", "-N", "-F", "x", "-d", to.Database, "-U", to.Login, ""}, "\n")
+	want := strings.Join([]string{
+		"-S", "tcp:demo-rw.data.svc,1433", "-N", "-F", "x", "-d", to.Database, "-U", to.Login, "",
+	}, "\n")
 	if err != nil || string(out) != want {
 		t.Errorf("%v\n%s, want\n%s", err, out, want)
 	}

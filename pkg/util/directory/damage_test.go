@@ -30,18 +30,30 @@ var mishaps = []struct {
 	spoil func(file []byte) []byte
 	says  string
 }{
-	{name: "the > of Windows PowerShell", says: "PowerShell", spoil: func(file []byte) []byte {
-		return inUTF16(asText(file))
-	}},
+	{
+		name: "the > of Windows PowerShell",
+		says: "PowerShell",
+		spoil: func(file []byte) []byte {
+			return inUTF16(asText(file))
+		},
+	},
 	{name: "the > of PowerShell 7", says: "PowerShell", spoil: asText},
-	{name: "Out-File -Encoding utf8", says: "PowerShell", spoil: func(file []byte) []byte {
-		return slices.Concat([]byte("\ufeff"), asText(file))
-	}},
+	{
+		name: "Out-File -Encoding utf8",
+		says: "PowerShell",
+		spoil: func(file []byte) []byte {
+			return slices.Concat([]byte("\ufeff"), asText(file))
+		},
+	},
 	{name: "left in base64", says: "base64", spoil: inBase64},
 	{name: "base64 in UTF-16", says: "base64", spoil: func(file []byte) []byte { return inUTF16(inBase64(file)) }},
-	{name: "certutil -encode", says: "base64", spoil: func(file []byte) []byte {
-		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: file})
-	}},
+	{
+		name: "certutil -encode",
+		says: "base64",
+		spoil: func(file []byte) []byte {
+			return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: file})
+		},
+	},
 	{name: "joined with cat", says: "ktutil", spoil: func(file []byte) []byte { return slices.Concat(file, file) }},
 }
 

@@ -81,7 +81,11 @@ default_ccache_name = ""
 
 // Settings returns those of mssql.conf for the Secret at dir.
 func (d *Domain) Settings(dir string) map[string]string {
-	s := map[string]string{"network.kerberoskeytabfile": filepath.Join(dir, FileKeytab), "network.privilegedadaccount": d.Account, "network.disablesssd": "true"}
+	s := map[string]string{
+		"network.kerberoskeytabfile":  filepath.Join(dir, FileKeytab),
+		"network.privilegedadaccount": d.Account,
+		"network.disablesssd":         "true",
+	}
 	if len(d.Controllers) > 0 {
 		s["network.enablekdcfromkrb5conf"] = "true"
 	}

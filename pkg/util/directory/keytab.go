@@ -117,7 +117,8 @@ func listNames(all []entry) string {
 	return humanize.Shorten(cmp.Or(humanize.Names(slices.Compact(names)), "none"), 250)
 }
 
-// ReadKeytab returns the newest key version of the account, and the service principal names that have AES keys of that version.
+// ReadKeytab returns the newest key version of the account, and the service principal names that have AES
+// keys of that version.
 // The error continues a sentence about the keytab, and ends with the remedy.
 func ReadKeytab(file []byte, realm, account string) (version int64, services []string, err error) {
 	all, err := entries(file)
@@ -126,12 +127,15 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 	}
 	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != account || e.realm != realm })
 	if len(own) == 0 {
-		return 0, nil, fmt.Errorf("has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
-			account, realm, listNames(all))
+		return 0, nil, fmt.Errorf(
+			"has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
+			account, realm, listNames(all),
+		)
 	}
 	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
 	if !slices.Contains(own, entry{name: account, realm: realm, version: newest, aes: true}) {
-		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96", account, newest)
+		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96",
+			account, newest)
 	}
 	for _, e := range all {
 		if strings.HasPrefix(e.name, Service) && e == (entry{name: e.name, realm: realm, version: newest, aes: true}) {

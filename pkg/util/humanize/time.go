@@ -39,7 +39,8 @@ func Duration(d time.Duration) string {
 	return Age(d)
 }
 
-// ExactIn formats a moment to the millisecond: "2026-12-17T15:02:31.25+01:00". Flags and manifests accept it as printed.
+// ExactIn formats a moment to the millisecond: "2026-12-17T15:02:31.25+01:00". Flags and manifests accept
+// it as printed.
 func ExactIn(t time.Time, zone *time.Location) string {
 	return t.In(zone).Format("2006-01-02T15:04:05.999Z07:00")
 }

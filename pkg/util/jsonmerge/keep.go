@@ -60,7 +60,10 @@ func merge(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 
 func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	var was, now map[string]json.RawMessage
-	if json.Unmarshal(old, &was) != nil || json.Unmarshal(next, &now) != nil || now == nil || identity(t, old) != identity(t, next) {
+	if json.Unmarshal(old, &was) != nil ||
+		json.Unmarshal(next, &now) != nil ||
+		now == nil ||
+		identity(t, old) != identity(t, next) {
 		return next
 	}
 	kept := false
@@ -85,7 +88,10 @@ func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 		t = t.Elem()
 	}
 	var was, now []json.RawMessage
-	if t.Kind() != reflect.Struct || json.Unmarshal(old, &was) != nil || json.Unmarshal(next, &now) != nil || now == nil {
+	if t.Kind() != reflect.Struct ||
+		json.Unmarshal(old, &was) != nil ||
+		json.Unmarshal(next, &now) != nil ||
+		now == nil {
 		return next
 	}
 	byID := map[string][]json.RawMessage{}

@@ -41,13 +41,29 @@ func TestMarshal(t *testing.T) {
 		v    any
 		want string
 	}{
-		"nothing was there":                 {old: "", v: doc{Number: 1}, want: `{"number":1}`},
-		"nothing is unknown":                {old: `{"shared":"x","number":1}`, v: doc{Number: 2}, want: `{"number":2}`},
-		"no JSON":                           {old: `{"number":`, v: doc{Number: 2}, want: `{"number":2}`},
-		"no object":                         {old: `null`, v: doc{Number: 2}, want: `{"number":2}`},
-		"a member":                          {old: `{"new":{"a":[1,2]},"number":1}`, v: doc{Number: 2}, want: `{"new":{"a":[1,2]},"number":2}`},
-		"a number that no float holds":      {old: `{"new":12345678901234567890}`, v: doc{}, want: `{"new":12345678901234567890}`},
-		"a known member that is empty goes": {old: `{"number":1,"shared":"x","plain":["a"],"new":1}`, v: doc{}, want: `{"new":1}`},
+		"nothing was there": {old: "", v: doc{Number: 1}, want: `{"number":1}`},
+		"nothing is unknown": {
+			old:  `{"shared":"x","number":1}`,
+			v:    doc{Number: 2},
+			want: `{"number":2}`,
+		},
+		"no JSON":   {old: `{"number":`, v: doc{Number: 2}, want: `{"number":2}`},
+		"no object": {old: `null`, v: doc{Number: 2}, want: `{"number":2}`},
+		"a member": {
+			old:  `{"new":{"a":[1,2]},"number":1}`,
+			v:    doc{Number: 2},
+			want: `{"new":{"a":[1,2]},"number":2}`,
+		},
+		"a number that no float holds": {
+			old:  `{"new":12345678901234567890}`,
+			v:    doc{},
+			want: `{"new":12345678901234567890}`,
+		},
+		"a known member that is empty goes": {
+			old:  `{"number":1,"shared":"x","plain":["a"],"new":1}`,
+			v:    doc{},
+			want: `{"new":1}`,
+		},
 		"in another spelling too":           {old: `{"NUMBER":1,"new":1}`, v: doc{}, want: `{"new":1}`},
 		"a field without a name is unknown": {old: `{"Secret":"x","-":1}`, v: doc{}, want: `{"-":1,"Secret":"x"}`},
 		"in an object of a list": {
@@ -60,12 +76,28 @@ func TestMarshal(t *testing.T) {
 			v:    doc{Items: []item{{Name: "a"}, {Name: "a"}, {Name: "a"}}},
 			want: `{"items":[{"in":{},"name":"a","new":1},{"in":{},"name":"a","new":2},{"name":"a","in":{}}]}`,
 		},
-		"objects without an identity are values": {old: `{"values":[{"new":1}]}`, v: doc{Values: []inner{{Deep: "x"}}}, want: `{"values":[{"deep":"x"}]}`},
-		"the same object":                        {old: `{"current":{"name":"a","new":1}}`, v: doc{Current: &item{Name: "a"}}, want: `{"current":{"in":{},"name":"a","new":1}}`},
-		"another object in its place":            {old: `{"current":{"name":"a","new":1}}`, v: doc{Current: &item{Name: "b"}}, want: `{"current":{"name":"b","in":{}}}`},
-		"an object that is gone":                 {old: `{"current":{"name":"a","new":1}}`, v: doc{}, want: `{}`},
-		"a list":                                 {old: `[{"name":"a","new":1}]`, v: []item{{Name: "a"}}, want: `[{"in":{},"name":"a","new":1}]`},
-		"a list that is gone":                    {old: `[{"name":"a","new":1}]`, v: []item(nil), want: `null`},
+		"objects without an identity are values": {
+			old:  `{"values":[{"new":1}]}`,
+			v:    doc{Values: []inner{{Deep: "x"}}},
+			want: `{"values":[{"deep":"x"}]}`,
+		},
+		"the same object": {
+			old:  `{"current":{"name":"a","new":1}}`,
+			v:    doc{Current: &item{Name: "a"}},
+			want: `{"current":{"in":{},"name":"a","new":1}}`,
+		},
+		"another object in its place": {
+			old:  `{"current":{"name":"a","new":1}}`,
+			v:    doc{Current: &item{Name: "b"}},
+			want: `{"current":{"name":"b","in":{}}}`,
+		},
+		"an object that is gone": {old: `{"current":{"name":"a","new":1}}`, v: doc{}, want: `{}`},
+		"a list": {
+			old:  `[{"name":"a","new":1}]`,
+			v:    []item{{Name: "a"}},
+			want: `[{"in":{},"name":"a","new":1}]`,
+		},
+		"a list that is gone": {old: `[{"name":"a","new":1}]`, v: []item(nil), want: `null`},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -84,8 +116,14 @@ func TestMarshal(t *testing.T) {
 // Whatever the old text holds, what is read back is what was to be written, and the same
 // write again changes nothing.
 func FuzzMarshal(f *testing.F) {
-	f.Add(`{"new":1,"NUMBER":7,"items":[{"name":"a","NAME":"b","new":{"x":null}}],"current":{"name":"a"}}`, `{"number":3,"items":[{"name":"b"}]}`)
-	f.Add(`{"items":[{"name":"a","In":{"DEEP":"x","y":1},"in":{"y":2}}],"Shared":"x"}`, `{"items":[{"name":"a","in":{"deep":"z"}},{"name":"a"}]}`)
+	f.Add(
+		`{"new":1,"NUMBER":7,"items":[{"name":"a","NAME":"b","new":{"x":null}}],"current":{"name":"a"}}`,
+		`{"number":3,"items":[{"name":"b"}]}`,
+	)
+	f.Add(
+		`{"items":[{"name":"a","In":{"DEEP":"x","y":1},"in":{"y":2}}],"Shared":"x"}`,
+		`{"items":[{"name":"a","in":{"deep":"z"}},{"name":"a"}]}`,
+	)
 	f.Add(`[1,{"ſhared":2}]`, `{"at":"2026-01-02T03:04:05Z"}`)
 	f.Fuzz(func(t *testing.T, old, next string) {
 		var want doc

@@ -31,7 +31,8 @@ func TestInSecret_NamesTheCauseAndNotThePassword(t *testing.T) {
 		{content: "\ufeff" + password, cause: "begins with a byte order mark", remedy: "kubectl replace"},
 		{
 			content: savedtext.UTF16("\ufeff"+password, binary.LittleEndian),
-			cause:   "is UTF-16 with a byte order mark", remedy: "iconv",
+			cause:   "is UTF-16 with a byte order mark",
+			remedy:  "iconv",
 		},
 		{content: savedtext.UTF16(password, binary.LittleEndian), cause: "UTF-16 without", remedy: "one line of UTF-8"},
 		{content: "Str0ng P\xe4ssw0rd!", cause: "encoding other than UTF-8", remedy: "one line of UTF-8"},

@@ -39,7 +39,8 @@ func Read(value []byte) (string, error) {
 // Redact replaces everything that has the form of a product key.
 func Redact(text string) string { return shape.ReplaceAllString(text, "[redacted]") }
 
-// Copy copies lines until from ends, with product keys redacted. It ignores write errors, so that the writer of from never blocks.
+// Copy copies lines until from ends, with product keys redacted. It ignores write errors, so that the
+// writer of from never blocks.
 func Copy(to io.Writer, from io.Reader) {
 	const longestLine = 1 << 20
 	lines := bufio.NewReaderSize(from, longestLine)

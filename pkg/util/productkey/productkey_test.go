@@ -10,7 +10,15 @@ const key = "AAAAA-22222-bbbbb-33333-CCCCC"
 
 func TestParse_AcceptsOnlyAWholeKey(t *testing.T) {
 	t.Parallel()
-	for value, want := range map[string]string{key: key, " " + key + "\r\n": key, key[1:]: "", key + "D": "", "pid=" + key: "", "Enterprise": "", "": ""} {
+	for value, want := range map[string]string{
+		key:                key,
+		" " + key + "\r\n": key,
+		key[1:]:            "",
+		key + "D":          "",
+		"pid=" + key:       "",
+		"Enterprise":       "",
+		"":                 "",
+	} {
 		if got := Parse([]byte(value)); got != want {
 			t.Errorf("Parse(%q) = %q, want %q", value, got, want)
 		}

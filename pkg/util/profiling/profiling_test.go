@@ -21,9 +21,17 @@ func parse(args ...string) (*Flag, *pflag.FlagSet, error) {
 func TestFlag_AcceptsOnlyLoopback(t *testing.T) {
 	t.Parallel()
 	for address, accepted := range map[string]bool{
-		"": true, "127.0.0.1:6060": true, "127.8.0.1:6060": true, "[::1]:6060": true,
-		":6060": false, "0.0.0.0:6060": false, "[::]:6060": false, "192.0.2.1:6060": false,
-		"localhost:6060": false, "127.0.0.1": false, "127.0.0.1:0": false,
+		"":               true,
+		"127.0.0.1:6060": true,
+		"127.8.0.1:6060": true,
+		"[::1]:6060":     true,
+		":6060":          false,
+		"0.0.0.0:6060":   false,
+		"[::]:6060":      false,
+		"192.0.2.1:6060": false,
+		"localhost:6060": false,
+		"127.0.0.1":      false,
+		"127.0.0.1:0":    false,
 	} {
 		if _, _, err := parse("--pprof-addr=" + address); (err == nil) != accepted {
 			t.Errorf("%q: %v", address, err)

@@ -26,8 +26,8 @@ var (
 	errLongLine    = fmt.Errorf("it is longer than %s", humanize.Size(mostLine))
 )
 
-// Lines returns the lines of a file with their ends, decoded as by [Decode]. It holds one line at a time. An error ends the
-// sequence.
+// Lines returns the lines of a file with their ends, decoded as by [Decode]. It holds one line at a time.
+// An error ends the sequence.
 func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		f, err := open(name, r, cmp.Or(encodingName, utf8Name))
@@ -134,8 +134,8 @@ func (f *file) check(line string, number int, failed error) error {
 	return e
 }
 
-// strict is a decoder that stops where it would put a replacement character for bytes that it cannot read. One that stands
-// in the file comes out of the encoder as it was.
+// strict is a decoder that stops where it would put a replacement character for bytes that it cannot read. One that
+// stands in the file comes out of the encoder as it was.
 type strict struct {
 	transform.Transformer
 	encoding encoding.Encoding

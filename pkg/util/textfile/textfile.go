@@ -25,7 +25,8 @@ type Error struct {
 
 func (e *Error) Error() string {
 	if e.zero {
-		return fmt.Sprintf("cannot read %s: line %d contains a zero byte, which is not text in %s", e.Name, e.Line, e.Encoding)
+		return fmt.Sprintf("cannot read %s: line %d contains a zero byte, which is not text in %s",
+			e.Name, e.Line, e.Encoding)
 	}
 	return fmt.Sprintf("cannot read %s: line %d is not %s", e.Name, e.Line, e.Encoding)
 }
@@ -61,12 +62,23 @@ func Known(name string) error {
 
 // codePages has the code pages of Windows whose encodings are not known as cpNUMBER.
 var codePages = map[string]string{
-	"65001": utf8Name, "1200": "utf-16le", "1201": "utf-16be", "874": "windows-874", "932": "shift_jis", "936": "gbk", "949": "euc-kr",
-	"950": "big5", "858": "IBM00858", "28591": "iso-8859-1", "28592": "iso-8859-2", "28605": "iso-8859-15", "54936": "gb18030",
+	"65001": utf8Name,
+	"1200":  "utf-16le",
+	"1201":  "utf-16be",
+	"874":   "windows-874",
+	"932":   "shift_jis",
+	"936":   "gbk",
+	"949":   "euc-kr",
+	"950":   "big5",
+	"858":   "IBM00858",
+	"28591": "iso-8859-1",
+	"28592": "iso-8859-2",
+	"28605": "iso-8859-15",
+	"54936": "gb18030",
 }
 
-// find knows the names of browsers, such as windows-1252, latin1 and gbk, those of IANA, which add the code pages of the
-// Windows console, such as cp850, and the numbers of code pages.
+// find knows the names of browsers, such as windows-1252, latin1 and gbk, those of IANA, which add the code pages of
+// the Windows console, such as cp850, and the numbers of code pages.
 func find(given string) (encoding.Encoding, error) {
 	name := given
 	if number := strings.TrimPrefix(strings.ToLower(name), "cp"); strings.Trim(number, "0123456789") == "" {

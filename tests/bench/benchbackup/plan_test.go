@@ -31,11 +31,14 @@ func (b bench) counting(t *testing.T, requests *atomic.Int64) string {
 	target, err := url.Parse(b.weed.Endpoint)
 	must(t, err)
 	transport := &http.Transport{MaxIdleConnsPerHost: 64}
-	proxy := httptest.NewServer(&httputil.ReverseProxy{Transport: transport, Rewrite: func(r *httputil.ProxyRequest) {
-		requests.Add(1)
-		r.SetURL(target)
-		r.Out.Host = r.In.Host // it is signed
-	}})
+	proxy := httptest.NewServer(&httputil.ReverseProxy{
+		Transport: transport,
+		Rewrite: func(r *httputil.ProxyRequest) {
+			requests.Add(1)
+			r.SetURL(target)
+			r.Out.Host = r.In.Host // it is signed
+		},
+	})
 	t.Cleanup(proxy.Close)
 	return proxy.URL
 }
@@ -67,7 +70,8 @@ func (b bench) plan(t *testing.T) {
 		plan, err := a.Plan(t.Context(), archive.Request{Database: archivetest.Database(s.Databases - 1).Name, At: at})
 		must(t, err)
 		took := time.Since(begin).Round(time.Millisecond)
-		t.Logf("%2d days: %3d steps to %s, %3d requests, %s", s.Days, len(plan.Steps), plan.Until.Format(time.DateTime), requests.Load(), took)
+		t.Logf("%2d days: %3d steps to %s, %3d requests, %s",
+			s.Days, len(plan.Steps), plan.Until.Format(time.DateTime), requests.Load(), took)
 		if took >= 10*time.Second {
 			t.Error("the limit is 10s")
 		}

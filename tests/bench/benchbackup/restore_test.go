@@ -36,9 +36,9 @@ func (d distant) Download(ctx context.Context, object chain.File, path string, p
 	return d.Mover.Download(ctx, object, path, progress)
 }
 
-// restore compares a restore of a long chain with its downloads alone and with its RESTORE statements alone. The simulated
-// server and a store on the same machine take almost no time, so both are slowed until they take about as long as each
-// other. A restore that does one after the other then has a ratio near 2.
+// restore compares a restore of a long chain with its downloads alone and with its RESTORE statements alone. The
+// simulated server and a store on the same machine take almost no time, so both are slowed until they take about as
+// long as each other. A restore that does one after the other then has a ratio near 2.
 func (b bench) restore(t *testing.T) {
 	r := restores.New(t, b.open(t, b.weed.Endpoint))
 	r.Create("orders")
@@ -58,7 +58,8 @@ func (b bench) restore(t *testing.T) {
 
 	both := timed(func() { r.Restored(restores.Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)) })
 	ratio := float64(both) / float64(max(downloading, restoring))
-	t.Logf("%d logs: downloading alone %s, restoring alone %s, the restore with its plan and checks %s: %.2f of the longer (limit %.1f)",
+	t.Logf("%d logs: downloading alone %s, restoring alone %s, the restore with its plan and checks %s: "+
+		"%.2f of the longer (limit %.1f)",
 		chainLogs, downloading, restoring, both, ratio, overlapLimit)
 	if rows := len(r.Rows("orders")); rows != chainLogs || ratio > overlapLimit {
 		t.Errorf("%d rows, ratio %.2f", rows, ratio)
@@ -92,7 +93,8 @@ func downloadAll(t *testing.T, r *restores.Rig, dir string) {
 func restoreAll(r *restores.Rig, dir string) {
 	full := dir + "/" + r.Sets[0].ID
 	files := r.Run("%s", tsql.BackupFiles([]string{full}, 0))
-	r.Run("RESTORE DATABASE alone FROM DISK = N'%s' WITH NORECOVERY, MOVE N'%s' TO N'/d/alone.mdf', MOVE N'%s' TO N'/d/alone.ldf'",
+	r.Run("RESTORE DATABASE alone FROM DISK = N'%s' WITH NORECOVERY, MOVE N'%s' TO N'/d/alone.mdf', "+
+		"MOVE N'%s' TO N'/d/alone.ldf'",
 		full, files[0].Text(tsql.FileLogical), files[1].Text(tsql.FileLogical))
 	for _, s := range r.Sets[1:] {
 		r.Run("RESTORE LOG alone FROM DISK = N'%s/%s' WITH NORECOVERY", dir, s.ID)

@@ -119,7 +119,8 @@ func (b bench) rclone(t *testing.T, from, to string) cost {
 		"copyto", "--no-check-dest", "--s3-no-check-bucket", from, to)
 	c.Env = []string{
 		"HOME=" + t.TempDir(), "RCLONE_S3_PROVIDER=SeaweedFS", "RCLONE_S3_ENDPOINT=" + b.weed.Endpoint,
-		"RCLONE_S3_ACCESS_KEY_ID=" + string(stores.ReadWrite), "RCLONE_S3_SECRET_ACCESS_KEY=" + stores.ReadWrite.SecretKey(),
+		"RCLONE_S3_ACCESS_KEY_ID=" + string(stores.ReadWrite),
+		"RCLONE_S3_SECRET_ACCESS_KEY=" + stores.ReadWrite.SecretKey(),
 	}
 	begin := time.Now()
 	if out, err := c.CombinedOutput(); err != nil {
@@ -150,7 +151,9 @@ func cached(t *testing.T, f *os.File, size int) int {
 	must(t, err)
 	defer func() { _ = unix.Munmap(mapped) }()
 	pages := make([]byte, size/os.Getpagesize())
-	if _, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(unsafe.Pointer(&mapped[0])), uintptr(size), uintptr(unsafe.Pointer(&pages[0]))); errno != 0 {
+	if _, _, errno := unix.Syscall(
+		unix.SYS_MINCORE, uintptr(unsafe.Pointer(&mapped[0])), uintptr(size), uintptr(unsafe.Pointer(&pages[0])),
+	); errno != 0 {
 		t.Fatal(errno)
 	}
 	var n int
@@ -160,7 +163,8 @@ func cached(t *testing.T, f *os.File, size int) int {
 	return n * os.Getpagesize() / mib
 }
 
-// transfers compares the medians of five rounds. Each program downloads its own upload, and they take turns at going first.
+// transfers compares the medians of five rounds. Each program downloads its own upload, and they take
+// turns at going first.
 func (b bench) transfers(t *testing.T) {
 	smallSize := setting(t, "BENCH_SMALL_MIB", 200)
 	size := setting(t, "BENCH_UPLOAD_MIB", 2048)
@@ -170,7 +174,9 @@ func (b bench) transfers(t *testing.T) {
 		name := cold(t, f)
 		used := b.inChild(t, func(m transfer.Mover) {
 			var err error
-			content, err = m.Upload(t.Context(), name, "large", func(int64) { cache = max(cache, cached(t, f, size*mib)) })
+			content, err = m.Upload(t.Context(), name, "large", func(int64) {
+				cache = max(cache, cached(t, f, size*mib))
+			})
 			must(t, err)
 		})
 		t.Logf("page cache of the upload: at most %d MiB, then %d", cache, cached(t, f, size*mib))
@@ -186,10 +192,13 @@ func (b bench) transfers(t *testing.T) {
 		unix.Sync()
 		return name
 	}
-	peak := compare(t, "upload", size, func() cost { return upload(file, size) }, func() cost { return b.rclone(t, cold(t, file), object) })
+	peak := compare(t, "upload", size, func() cost { return upload(file, size) }, func() cost {
+		return b.rclone(t, cold(t, file), object)
+	})
 	// The margin is for the garbage collector, which a short upload does not need.
 	if peak > small.peak+16 {
-		t.Errorf("memory is %d MiB for %d MiB and %d MiB for %d MiB; it must be the same", small.peak, smallSize, peak, size)
+		t.Errorf("memory is %d MiB for %d MiB and %d MiB for %d MiB; it must be the same",
+			small.peak, smallSize, peak, size)
 	}
 	compare(t, "download", size, func() cost {
 		name := back()
@@ -204,13 +213,15 @@ func compare(t *testing.T, way string, size int, child, rclone func() cost) (pea
 	for round := range rounds {
 		for _, who := range []int{round % 2, 1 - round%2} {
 			used := []func() cost{child, rclone}[who]()
-			elapsed[who], processor[who], peak = append(elapsed[who], used.elapsed), append(processor[who], used.processor), max(peak, used.peak)
+			elapsed[who], processor[who], peak = append(elapsed[who], used.elapsed),
+				append(processor[who], used.processor), max(peak, used.peak)
 		}
 	}
 	median := func(all []time.Duration) float64 { return slices.Sorted(slices.Values(all))[rounds/2].Seconds() }
 	for who, name := range []string{"child", "rclone"} {
 		t.Logf("%s of %d MiB, %-6s: %.0f MiB/s, processor %.2f s per GiB; rounds %v",
-			way, size, name, float64(size)/median(elapsed[who]), median(processor[who])*1024/float64(size), elapsed[who])
+			way, size, name, float64(size)/median(elapsed[who]), median(processor[who])*1024/float64(size),
+			elapsed[who])
 	}
 	ratio := median(elapsed[1]) / median(elapsed[0])
 	t.Logf("%s: %.2f times the speed of rclone, in %d MiB", way, ratio, peak)

@@ -27,8 +27,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tds"
 )
 
-// promotion is how long every server takes to become the primary: the mean of the simulator's range. With that range, the
-// last of many failovers would differ from the median of a few by chance.
+// promotion is how long every server takes to become the primary: the mean of the simulator's range. With that range,
+// the last of many failovers would differ from the median of a few by chance.
 const promotion = 1400 * time.Millisecond
 
 // container is one run of a replica: a simulated server and the loops of an instance manager, on the pod's address.
@@ -51,9 +51,17 @@ type container struct {
 }
 
 func (p *pod) startContainer(ctx context.Context, nonce string) (*container, error) {
-	c := &container{pod: p, options: optionsBelow(p.root), run: ag.Run{
-		Replica: p.Name, PodUID: string(p.UID), Nonce: nonce, Node: p.Spec.NodeName, BootID: bootID(p.Spec.NodeName),
-	}}
+	c := &container{
+		pod:     p,
+		options: optionsBelow(p.root),
+		run: ag.Run{
+			Replica: p.Name,
+			PodUID:  string(p.UID),
+			Nonce:   nonce,
+			Node:    p.Spec.NodeName,
+			BootID:  bootID(p.Spec.NodeName),
+		},
+	}
 	err := errors.Join(p.mount(ctx), os.MkdirAll(c.options.StateDir(), 0o700))
 	if err != nil {
 		return nil, err
@@ -81,7 +89,10 @@ func (p *pod) startContainer(ctx context.Context, nonce string) (*container, err
 // optionsBelow returns the paths of a pod, below a directory.
 func optionsBelow(root string) config.Options {
 	o := config.DefaultOptions()
-	for _, path := range []*string{&o.ConfigFile, &o.DataDir, &o.SAPasswordFile, &o.OperatorPasswordFile, &o.ProductKeyFile, &o.TLSDir, &o.MachineKeyDir, &o.BackupDir, &o.VolumesDir} {
+	for _, path := range []*string{
+		&o.ConfigFile, &o.DataDir, &o.SAPasswordFile, &o.OperatorPasswordFile, &o.ProductKeyFile, &o.TLSDir,
+		&o.MachineKeyDir, &o.BackupDir, &o.VolumesDir,
+	} {
 		*path = filepath.Join(root, *path)
 	}
 	o.Ephemeral = nil
@@ -94,7 +105,9 @@ func (c *container) address(port int32) string {
 
 func (c *container) startServer() (*simserver.Server, error) {
 	f := c.pod.farm
-	certificate, err := tls.LoadX509KeyPair(filepath.Join(c.options.TLSDir, "tls.crt"), filepath.Join(c.options.TLSDir, "tls.key"))
+	certificate, err := tls.LoadX509KeyPair(
+		filepath.Join(c.options.TLSDir, "tls.crt"), filepath.Join(c.options.TLSDir, "tls.key"),
+	)
 	if err != nil {
 		return nil, err
 	}
@@ -104,10 +117,23 @@ func (c *container) startServer() (*simserver.Server, error) {
 	}
 	data := filepath.Join(c.options.DataDir, "data")
 	return simserver.Start(simserver.Config{
-		Dir: c.options.DataDir, Address: c.address(c.config.Port), EndpointIP: c.pod.ip, Dial: f.dialerOf(c.pod), Certificate: certificate,
+		Dir:         c.options.DataDir,
+		Address:     c.address(c.config.Port),
+		EndpointIP:  c.pod.ip,
+		Dial:        f.dialerOf(c.pod),
+		Certificate: certificate,
 		Engine: engine.Config{
-			ServerName: c.pod.Name, Major: major, SAPassword: password, HADR: true, Seed: rand.Uint64(), Keys: simserver.QuickKeys(), Readings: f.readings,
-			DataPath: data, LogPath: data, BackupPath: data, Timings: engine.Timings{PromotionMin: promotion, PromotionMax: promotion},
+			ServerName: c.pod.Name,
+			Major:      major,
+			SAPassword: password,
+			HADR:       true,
+			Seed:       rand.Uint64(),
+			Keys:       simserver.QuickKeys(),
+			Readings:   f.readings,
+			DataPath:   data,
+			LogPath:    data,
+			BackupPath: data,
+			Timings:    engine.Timings{PromotionMin: promotion, PromotionMax: promotion},
 		},
 		LoggedIn: func(l tds.Login) func(tds.Request) {
 			if !strings.Contains(l.App, "controller/") {
@@ -135,9 +161,23 @@ func (c *container) newLoops() (*instance.Loops, error) {
 	peers := &managerapi.Client{Credentials: c.options.Credentials(), Dial: dial}
 	c.lists = &managerapi.Follower{Client: peers}
 	return instance.NewLoops(instance.Ports{
-		Options: c.options, Config: c.config, Nonce: c.run.Nonce, BootID: c.run.BootID, Clock: c.clock.now, Log: p.log,
-		Identity: config.Identity{Pod: p.Name, Namespace: p.Namespace, UID: c.run.PodUID, IP: p.ip, Node: c.run.Node},
-		API:      p.farm.live, Peers: peers, Lists: finishingLister{c.lists}, CountsChanges: true,
+		Options: c.options,
+		Config:  c.config,
+		Nonce:   c.run.Nonce,
+		BootID:  c.run.BootID,
+		Clock:   c.clock.now,
+		Log:     p.log,
+		Identity: config.Identity{
+			Pod:       p.Name,
+			Namespace: p.Namespace,
+			UID:       c.run.PodUID,
+			IP:        p.ip,
+			Node:      c.run.Node,
+		},
+		API:           p.farm.live,
+		Peers:         peers,
+		Lists:         finishingLister{c.lists},
+		CountsChanges: true,
 		Dial: func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			ctx, cancel := finishing(ctx)
 			defer cancel()
@@ -154,13 +194,16 @@ func (c *container) newLoops() (*instance.Loops, error) {
 			}
 			return conn.Close()
 		},
-		Remembered: remembered, Remember: func(file string, b []byte) error { return replaceFile(filepath.Join(state, file), b) },
+		Remembered: remembered,
+		Remember:   func(file string, b []byte) error { return replaceFile(filepath.Join(state, file), b) },
 	})
 }
 
 func (c *container) logIn(ctx context.Context, user, password, database string) (mssql.Conn, error) {
 	return (&mssql.Dialer{AppName: "farm"}).Dial(ctx, c.address(c.config.Port), mssql.Login{
-		User: user, Database: database, Password: func(context.Context) (string, error) { return password, nil },
+		User:     user,
+		Database: database,
+		Password: func(context.Context) (string, error) { return password, nil },
 	})
 }
 
@@ -186,7 +229,12 @@ func (c *container) start(loops []func(context.Context)) (stop func()) {
 }
 
 func (c *container) serveManager(l net.Listener) {
-	s := &managerapi.Server{Handler: onVolume{c.loops.Handler()}, Credentials: c.options.Credentials(), Replicas: c.config.ReplicaNames(), Log: c.pod.log}
+	s := &managerapi.Server{
+		Handler:     onVolume{c.loops.Handler()},
+		Credentials: c.options.Credentials(),
+		Replicas:    c.config.ReplicaNames(),
+		Log:         c.pod.log,
+	}
 	if err := s.Serve(c.ctx, countingListener{Listener: l, count: &c.pod.farm.handshakes}); err != nil {
 		c.pod.log.Error("The instance manager no longer answers", "err", err)
 	}
@@ -198,7 +246,12 @@ type onVolume struct{ managerapi.Handler }
 func (h onVolume) Status(ctx context.Context) ag.Manager {
 	s := h.Handler.Status(ctx)
 	s.StrayFiles = nil // the system databases have the paths of a real container
-	s.Volumes = []ag.VolumeUse{{Kind: string(v1alpha1.VolumeData), TotalBytes: 8 << 30, UsedBytes: 1 << 30, AvailableBytes: 7 << 30}}
+	s.Volumes = []ag.VolumeUse{{
+		Kind:           string(v1alpha1.VolumeData),
+		TotalBytes:     8 << 30,
+		UsedBytes:      1 << 30,
+		AvailableBytes: 7 << 30,
+	}}
 	return s
 }
 

@@ -43,7 +43,10 @@ type controller struct {
 // startController runs the program with the arguments and plain variables of the installation's Deployment.
 func startController(ctx context.Context, cp *controlPlane, o options, flags ...string) (*controller, error) {
 	var d appsv1.Deployment
-	if err := cp.client.Get(ctx, client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: controllerName}, &d); err != nil {
+	if err := cp.client.Get(ctx, client.ObjectKey{
+		Namespace: manifests.DefaultNamespace,
+		Name:      controllerName,
+	}, &d); err != nil {
 		return nil, err
 	}
 	free, err := ports.Free(3)
@@ -55,7 +58,9 @@ func startController(ctx context.Context, cp *controlPlane, o options, flags ...
 	installed := d.Spec.Template.Spec.Containers[0]
 	c.cmd = exec.Command(o.program, slices.Concat(installed.Args, flags, o.controllerFlags,
 		[]string{"--metrics-addr=" + c.metrics, "--pprof-addr=" + c.profile, "--health-addr=" + address(2)})...)
-	c.cmd.Env = isolate.Environ("KUBECONFIG="+cp.controllerFile, "POD_NAMESPACE="+d.Namespace, fmt.Sprintf("POD_NAME=controller-%d", free[0]))
+	c.cmd.Env = isolate.Environ(
+		"KUBECONFIG="+cp.controllerFile, "POD_NAMESPACE="+d.Namespace, fmt.Sprintf("POD_NAME=controller-%d", free[0]),
+	)
 	// In its container the controller derives this limit from that of the container.
 	c.cmd.Env = append(c.cmd.Env, fmt.Sprintf("GOMEMLIMIT=%d", installed.Resources.Limits.Memory().Value()/3*2))
 	for _, v := range installed.Env {

@@ -45,14 +45,20 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 	}
 	c := &controlPlane{
 		env: &envtest.Environment{
-			Scheme: scheme, UseExistingCluster: ptr.To(false),
-			ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 20 * time.Second,
+			Scheme:                   scheme,
+			UseExistingCluster:       ptr.To(false),
+			ControlPlaneStartTimeout: 3 * time.Minute,
+			ControlPlaneStopTimeout:  20 * time.Second,
 		},
-		adminFile: filepath.Join(dir, "admin.kubeconfig"), controllerFile: filepath.Join(dir, "controller.kubeconfig"),
+		adminFile:      filepath.Join(dir, "admin.kubeconfig"),
+		controllerFile: filepath.Join(dir, "controller.kubeconfig"),
 	}
 	c.env.ControlPlane.Etcd = &envtest.Etcd{DataDir: filepath.Join(dir, "etcd")}
-	c.env.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16").Set("enable-priority-and-fairness", "false")
-	// The control plane shares the cores with the controller, so it trades memory for them. Only its processes inherit this.
+	c.env.ControlPlane.GetAPIServer().Configure().Set(
+		"service-cluster-ip-range", "10.0.0.0/16",
+	).Set("enable-priority-and-fairness", "false")
+	// The control plane shares the cores with the controller, so it trades memory for them. Only its
+	// processes inherit this.
 	if err := os.Setenv("GOGC", "400"); err != nil {
 		return nil, err
 	}
@@ -81,8 +87,11 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 func (c *controlPlane) install(ctx context.Context) error {
 	const ns = manifests.DefaultNamespace
 	for file, user := range map[string]envtest.User{
-		c.adminFile:      {Name: "admin", Groups: []string{"system:masters"}},
-		c.controllerFile: {Name: "system:serviceaccount:" + ns + ":" + controllerName, Groups: []string{"system:serviceaccounts"}},
+		c.adminFile: {Name: "admin", Groups: []string{"system:masters"}},
+		c.controllerFile: {
+			Name:   "system:serviceaccount:" + ns + ":" + controllerName,
+			Groups: []string{"system:serviceaccounts"},
+		},
 	} {
 		added, err := c.env.AddUser(user, nil)
 		if err != nil {
@@ -97,14 +106,19 @@ func (c *controlPlane) install(ctx context.Context) error {
 		}
 	}
 	kubectl := c.env.ControlPlane.KubectlPath
-	if _, err := c.run(ctx, kubectl, "apply", "--server-side", "--validate=false", "-f", "deploy/install.yaml"); err != nil {
+	if _, err := c.run(
+		ctx, kubectl, "apply", "--server-side", "--validate=false", "-f", "deploy/install.yaml",
+	); err != nil {
 		return err
 	}
-	if _, err := c.run(ctx, kubectl, "wait", "crd", "--all", "--for=condition=Established", "--timeout=1m"); err != nil {
+	if _, err := c.run(
+		ctx, kubectl, "wait", "crd", "--all", "--for=condition=Established", "--timeout=1m",
+	); err != nil {
 		return err
 	}
 	// The plugin judges the operator by this status.
-	_, err := c.run(ctx, kubectl, "patch", "deployment", controllerName, "-n", ns, "--subresource=status", "-p", `{"status": {"replicas": 2, "readyReplicas": 2}}`)
+	_, err := c.run(ctx, kubectl, "patch", "deployment", controllerName, "-n", ns, "--subresource=status", "-p",
+		`{"status": {"replicas": 2, "readyReplicas": 2}}`)
 	return err
 }
 

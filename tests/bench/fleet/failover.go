@@ -24,7 +24,8 @@ const (
 // zoneLoss has the times until the next commit, in seconds, with one controller.
 type zoneLoss struct{ single, last float64 }
 
-// failovers lets the controllers of release 0.3.0 and of this build take turns. The instance managers are always of this build.
+// failovers lets the controllers of release 0.3.0 and of this build take turns. The instance managers are
+// always of this build.
 func (b *bench) failovers(ctx context.Context) error {
 	groups := slices.DeleteFunc(slices.Clone(b.groups), func(g *group) bool { return g.standsIn.Load() })
 	if len(groups) == 0 {
@@ -51,7 +52,8 @@ func (b *bench) failovers(ctx context.Context) error {
 			*turn.turns = append(*turn.turns, z)
 		}
 	}
-	last := fmt.Sprintf("last of %d failovers at once among %d groups, mean of %d turns, compared with ", len(groups), len(b.groups), b.rounds)
+	last := fmt.Sprintf("last of %d failovers at once among %d groups, mean of %d turns, compared with ",
+		len(groups), len(b.groups), b.rounds)
 	before := mean(was)
 	now := mean(is)
 	b.report.goal(last+"the median of single ones", now.last/now.single, 3, "")
@@ -60,7 +62,8 @@ func (b *bench) failovers(ctx context.Context) error {
 	return nil
 }
 
-// mean returns the mean times. These failovers saturate the machine, so single turns of one build can differ by more than mostSlower.
+// mean returns the mean times. These failovers saturate the machine, so single turns of one build can
+// differ by more than mostSlower.
 func mean(turns []zoneLoss) (m zoneLoss) {
 	for _, z := range turns {
 		m.single += z.single / float64(len(turns))
@@ -93,7 +96,8 @@ func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zo
 	if err = errors.Join(err, errBefore, errAfter); err != nil {
 		return zoneLoss{}, errors.Join(err, b.restartServers(ctx))
 	}
-	b.report.note("%s: %d primaries killed at once: first %v, median %v, last %v. That took %s. Requests to the API server meanwhile: %v.",
+	b.report.note("%s: %d primaries killed at once: first %v, median %v, last %v. That took %s. "+
+		"Requests to the API server meanwhile: %v.",
 		build, len(times), times[0], times[len(times)/2], slices.Max(times), used, after.since(before))
 	return zoneLoss{single: single[len(single)/2].Seconds(), last: slices.Max(times).Seconds()}, b.restartServers(ctx)
 }

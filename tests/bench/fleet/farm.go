@@ -58,21 +58,35 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 	if err != nil {
 		return nil, err
 	}
-	mgr, err := ctrl.NewManager(cp.config, ctrl.Options{Scheme: cp.env.Scheme, Metrics: metricsserver.Options{BindAddress: "0"}})
+	mgr, err := ctrl.NewManager(cp.config, ctrl.Options{
+		Scheme:  cp.env.Scheme,
+		Metrics: metricsserver.Options{BindAddress: "0"},
+	})
 	if err != nil {
 		return nil, err
 	}
 	f := &farm{
-		live: cp.client, cached: mgr.GetClient(), dir: dir, log: log, readings: seen, network: 64 + rand.IntN(128), ctx: ctx,
-		pods: map[client.ObjectKey]*pod{}, routes: map[client.ObjectKey][]string{},
+		live:     cp.client,
+		cached:   mgr.GetClient(),
+		dir:      dir,
+		log:      log,
+		readings: seen,
+		network:  64 + rand.IntN(128),
+		ctx:      ctx,
+		pods:     map[client.ObjectKey]*pod{},
+		routes:   map[client.ObjectKey][]string{},
 	}
 	parallel := crcontroller.Options{MaxConcurrentReconciles: 16}
 	err = errors.Join(
 		f.createNodes(ctx),
 		ctrl.NewControllerManagedBy(mgr).For(&corev1.Pod{}).WithOptions(parallel).Complete(reconcile.Func(f.syncPod)),
-		ctrl.NewControllerManagedBy(mgr).For(&corev1.PersistentVolumeClaim{}).WithOptions(parallel).Complete(reconcile.AsReconciler(f.cached, binder{f.live})),
+		ctrl.NewControllerManagedBy(mgr).
+			For(&corev1.PersistentVolumeClaim{}).
+			WithOptions(parallel).
+			Complete(reconcile.AsReconciler(f.cached, binder{f.live})),
 		ctrl.NewControllerManagedBy(mgr).For(&corev1.Service{}).WithOptions(parallel).
-			Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(f.servicesOf)).Complete(reconcile.AsReconciler(f.cached, router{f})),
+			Watches(&corev1.Pod{},
+				handler.EnqueueRequestsFromMapFunc(f.servicesOf)).Complete(reconcile.AsReconciler(f.cached, router{f})),
 	)
 	if err != nil {
 		return nil, err

@@ -50,7 +50,9 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
 	// A typed object has zeros where the API server must fill in defaults.
 	manifest := &unstructured.Unstructured{}
-	if err := manifest.UnmarshalJSON(fmt.Appendf(nil, groupManifest, v1alpha1.GroupVersion, name.Namespace, name.Name)); err != nil {
+	if err := manifest.UnmarshalJSON(
+		fmt.Appendf(nil, groupManifest, v1alpha1.GroupVersion, name.Namespace, name.Name),
+	); err != nil {
 		return nil, err
 	}
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: name}
@@ -59,7 +61,10 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	login := &v1alpha1.SQLServerLogin{ObjectMeta: name}
 	login.Spec.ServerRef.Name = g.Name
 	login.Spec.Name = loginName
-	login.Spec.Databases = []v1alpha1.LoginDatabase{{Name: databaseName, Roles: []string{"db_datareader", "db_datawriter"}}}
+	login.Spec.Databases = []v1alpha1.LoginDatabase{{
+		Name:  databaseName,
+		Roles: []string{"db_datareader", "db_datawriter"},
+	}}
 
 	secrets, err := certificates(desired.For(g))
 	if err != nil {
@@ -74,8 +79,8 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	return &group{farm: f, key: client.ObjectKeyFromObject(g)}, nil
 }
 
-// newRSAKey gives authorities keys of the real size, which the controller signs and verifies with. Servers get short ones: only they
-// pay for the length, at each of the many logins of a setup.
+// newRSAKey gives authorities keys of the real size, which the controller signs and verifies with. Servers get short
+// ones: only they pay for the length, at each of the many logins of a setup.
 func newRSAKey(bits int) (*rsa.PrivateKey, error) {
 	if bits == 2048 {
 		bits = 1024
@@ -83,7 +88,8 @@ func newRSAKey(bits int) (*rsa.PrivateKey, error) {
 	return rsakeys.New(bits)
 }
 
-// certificates returns the Secrets that the controller would create. Its search for primes takes over a second for each group.
+// certificates returns the Secrets that the controller would create. Its search for primes takes over a
+// second for each group.
 func certificates(s desired.Server) ([]client.Object, error) {
 	now := time.Now()
 	cert, key, err := certs.NewAuthority(certs.AuthorityPrefix+s.Namespace+"/"+s.Name, now)
@@ -99,9 +105,20 @@ func certificates(s desired.Server) ([]client.Object, error) {
 		t, names := desired.ReplicaTLS{CA: authority.PEM()}, s.DNSNames(replica, desired.DefaultDomain)
 		var errServer, errManager error
 		t.ServerCert, t.ServerKey, errServer = authority.Issue(certs.Leaf{
-			CommonName: s.HostName(replica), DNSNames: names, Server: true, RSA: true, Validity: certs.ServerValidity}, now)
+			CommonName: s.HostName(replica),
+			DNSNames:   names,
+			Server:     true,
+			RSA:        true,
+			Validity:   certs.ServerValidity,
+		},
+			now)
 		t.ManagerCert, t.ManagerKey, errManager = authority.Issue(certs.Leaf{
-			CommonName: replica, DNSNames: names, Server: true, Client: true, Validity: certs.ManagerValidity}, now)
+			CommonName: replica,
+			DNSNames:   names,
+			Server:     true,
+			Client:     true,
+			Validity:   certs.ManagerValidity,
+		}, now)
 		if err := errors.Join(errServer, errManager); err != nil {
 			return nil, err
 		}
@@ -144,7 +161,9 @@ func (g *group) unready(ctx context.Context) error {
 		login    v1alpha1.SQLServerLogin
 	)
 	cached := g.farm.cached
-	if err := errors.Join(cached.Get(ctx, g.key, &object), cached.Get(ctx, g.key, &database), cached.Get(ctx, g.key, &login)); err != nil {
+	if err := errors.Join(
+		cached.Get(ctx, g.key, &object), cached.Get(ctx, g.key, &database), cached.Get(ctx, g.key, &login),
+	); err != nil {
 		return err
 	}
 	if object.Status.Phase != v1alpha1.PhaseHealthy {
@@ -192,8 +211,8 @@ func (g *group) age(ctx context.Context) error {
 	})
 }
 
-// standIn replaces the instance managers of a ready group with stand-ins. It refuses while the reading of one is late, as on a
-// busy machine, because that would stay so.
+// standIn replaces the instance managers of a ready group with stand-ins. It refuses while the reading of one is late,
+// as on a busy machine, because that would stay so.
 func (g *group) standIn(ctx context.Context) error {
 	primary, err := g.routed(ctx)
 	if err != nil {
@@ -243,7 +262,8 @@ func (g *group) write(ctx context.Context, except *container) error {
 		return err
 	}
 	defer conn.Close()
-	if err := conn.Exec(ctx, "USE "+databaseName+"; IF OBJECT_ID(N'dbo.ledger') IS NULL CREATE TABLE dbo.ledger (n int)"); err != nil {
+	if err := conn.Exec(ctx,
+		"USE "+databaseName+"; IF OBJECT_ID(N'dbo.ledger') IS NULL CREATE TABLE dbo.ledger (n int)"); err != nil {
 		return err
 	}
 	return conn.Exec(ctx, "INSERT INTO dbo.ledger (n) VALUES (1)")

@@ -24,8 +24,8 @@ const (
 	standInPatience = 45 * time.Second
 )
 
-// grow adds groups until there are size, or until the time for the setup is used up. It returns when all are ready, and a
-// new controller watches them.
+// grow adds groups until there are size, or until the time for the setup is used up. It returns when all are ready, and
+// a new controller watches them.
 func (b *bench) grow(ctx context.Context, size int) (err error) {
 	for err == nil && len(b.groups) < min(size, b.full) {
 		err = b.wave(ctx, min(size, len(b.groups)+inWave))
@@ -36,7 +36,8 @@ func (b *bench) grow(ctx context.Context, size int) (err error) {
 	return errors.Join(err, b.restartController(ctx, syscall.SIGTERM), b.settle(ctx, len(b.groups)))
 }
 
-// wave sets up groups with a controller that watches only their namespaces, so that the older groups take no processor time.
+// wave sets up groups with a controller that watches only their namespaces, so that the older groups take
+// no processor time.
 func (b *bench) wave(ctx context.Context, size int) error {
 	first := len(b.groups) / perNamespace * perNamespace
 	var namespaces []string
@@ -99,7 +100,8 @@ func (b *bench) settle(ctx context.Context, size int) error {
 			b.say("%d of %d groups are ready; %v", len(b.groups)-len(unready), size, unready[0])
 		}
 		if !pause(ctx, time.Second) || time.Now().After(limit) {
-			return fmt.Errorf("%d of %d groups are not ready: %w", len(unready), len(b.groups), errors.Join(append(unready[:min(3, len(unready))], ctx.Err())...))
+			return fmt.Errorf("%d of %d groups are not ready: %w",
+				len(unready), len(b.groups), errors.Join(append(unready[:min(3, len(unready))], ctx.Err())...))
 		}
 	}
 }

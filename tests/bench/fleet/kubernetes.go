@@ -28,11 +28,21 @@ func bootID(node string) string { return "boot-of-" + node }
 func (f *farm) createNodes(ctx context.Context) error {
 	for n := range nodes {
 		name := nodeName(n)
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
-			corev1.LabelHostname: name, corev1.LabelTopologyZone: fmt.Sprintf("zone-%d", n%3), corev1.LabelArchStable: "amd64", corev1.LabelOSStable: "linux",
-		}}}
+		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+			Name: name,
+			Labels: map[string]string{
+				corev1.LabelHostname:     name,
+				corev1.LabelTopologyZone: fmt.Sprintf("zone-%d", n%3),
+				corev1.LabelArchStable:   "amd64",
+				corev1.LabelOSStable:     "linux",
+			},
+		}}
 		node.Status.NodeInfo.BootID = bootID(name)
-		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}}
+		node.Status.Conditions = []corev1.NodeCondition{{
+			Type:               corev1.NodeReady,
+			Status:             corev1.ConditionTrue,
+			LastTransitionTime: metav1.Now(),
+		}}
 		if err := f.live.Create(ctx, node); err != nil {
 			return err
 		}
@@ -56,14 +66,17 @@ func (f *farm) syncPod(ctx context.Context, r reconcile.Request) (reconcile.Resu
 		if p != nil {
 			p.stop()
 		}
-		return reconcile.Result{}, client.IgnoreNotFound(f.live.Delete(ctx, object, client.GracePeriodSeconds(0), client.Preconditions{UID: &object.UID}))
+		return reconcile.Result{}, client.IgnoreNotFound(
+			f.live.Delete(ctx, object, client.GracePeriodSeconds(0), client.Preconditions{UID: &object.UID}),
+		)
 	case object.Spec.NodeName == "":
 		var group, ordinal int
 		if _, err := fmt.Sscanf(object.Name, groupName+"-%d", &group, &ordinal); err != nil {
 			return reconcile.Result{}, reconcile.TerminalError(fmt.Errorf("the farm runs only replicas: %w", err))
 		}
 		err := f.live.SubResource("binding").Create(ctx, object, &corev1.Binding{
-			ObjectMeta: metav1.ObjectMeta{Name: object.Name}, Target: corev1.ObjectReference{Name: nodeName(group*replicas + ordinal)},
+			ObjectMeta: metav1.ObjectMeta{Name: object.Name},
+			Target:     corev1.ObjectReference{Name: nodeName(group*replicas + ordinal)},
 		})
 		if !apierrors.IsConflict(err) {
 			return reconcile.Result{}, err
@@ -87,7 +100,11 @@ func (b binder) Reconcile(ctx context.Context, claim *corev1.PersistentVolumeCla
 		claim.Spec.VolumeName = "pvc-" + string(claim.UID)
 		err = b.Update(ctx, claim)
 	case claim.Status.Phase != corev1.ClaimBound:
-		claim.Status = corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound, AccessModes: claim.Spec.AccessModes, Capacity: claim.Spec.Resources.Requests}
+		claim.Status = corev1.PersistentVolumeClaimStatus{
+			Phase:       corev1.ClaimBound,
+			AccessModes: claim.Spec.AccessModes,
+			Capacity:    claim.Spec.Resources.Requests,
+		}
 		err = b.Status().Update(ctx, claim)
 	}
 	return reconcile.Result{}, err
@@ -96,7 +113,10 @@ func (b binder) Reconcile(ctx context.Context, claim *corev1.PersistentVolumeCla
 // servicesOf returns the write Service of a pod's group. The controller reads the EndpointSlices of no other.
 func (f *farm) servicesOf(ctx context.Context, pod client.Object) []reconcile.Request {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	if f.cached.Get(ctx, client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[v1alpha1.LabelAG]}, g) != nil {
+	if f.cached.Get(ctx, client.ObjectKey{
+		Namespace: pod.GetNamespace(),
+		Name:      pod.GetLabels()[v1alpha1.LabelAG],
+	}, g) != nil {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: g.Namespace, Name: g.ListenerName()}}}
@@ -110,12 +130,19 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 		return reconcile.Result{}, nil
 	}
 	var pods corev1.PodList
-	if err := r.cached.List(ctx, &pods, client.InNamespace(service.Namespace), client.MatchingLabels(service.Spec.Selector)); err != nil {
+	if err := r.cached.List(
+		ctx, &pods, client.InNamespace(service.Namespace), client.MatchingLabels(service.Spec.Selector),
+	); err != nil {
 		return reconcile.Result{}, err
 	}
-	slice := &discoveryv1.EndpointSlice{AddressType: discoveryv1.AddressTypeIPv4, ObjectMeta: metav1.ObjectMeta{
-		Namespace: service.Namespace, Name: service.Name, Labels: map[string]string{discoveryv1.LabelServiceName: service.Name},
-	}}
+	slice := &discoveryv1.EndpointSlice{
+		AddressType: discoveryv1.AddressTypeIPv4,
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: service.Namespace,
+			Name:      service.Name,
+			Labels:    map[string]string{discoveryv1.LabelServiceName: service.Name},
+		},
+	}
 	var names []string
 	for i := range pods.Items {
 		names = append(names, pods.Items[i].Name)
@@ -123,9 +150,11 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 	slices.Sort(names)
 	for i, name := range names {
 		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
-			// The API server refuses loopback addresses here. These are reserved for documentation, and are never dialed.
-			Addresses: []string{fmt.Sprintf("192.0.2.%d", i+1)}, Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
-			TargetRef: &corev1.ObjectReference{Kind: "Pod", Namespace: service.Namespace, Name: name},
+			// The API server refuses loopback addresses here. These are reserved for documentation, and
+			// are never dialed.
+			Addresses:  []string{fmt.Sprintf("192.0.2.%d", i+1)},
+			Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)},
+			TargetRef:  &corev1.ObjectReference{Kind: "Pod", Namespace: service.Namespace, Name: name},
 		})
 	}
 	key := client.ObjectKeyFromObject(service)

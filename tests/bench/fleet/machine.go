@@ -79,7 +79,9 @@ func stolen() (time.Duration, error) {
 }
 
 func hardware() string {
-	return fmt.Sprintf("%d cores of %s, %s", runtime.NumCPU(), procField("/proc/cpuinfo", "model name"), runtime.Version())
+	return fmt.Sprintf(
+		"%d cores of %s, %s", runtime.NumCPU(), procField("/proc/cpuinfo", "model name"), runtime.Version(),
+	)
 }
 
 // yardstick returns the processor time of 1,000 P-256 verifications, by which runs on different machines compare.

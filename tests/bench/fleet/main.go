@@ -1,9 +1,11 @@
 //go:build linux
 
-// Command fleet measures what many availability groups cost the operator. docs/reference/measurements.md#operator has the method and the results.
+// Command fleet measures what many availability groups cost the operator. docs/reference/measurements.md#operator has
+// the method and the results.
 //
-// It runs etcd, an API server and the built controller as processes, and the servers of all groups in its own process, on loopback
-// addresses. Start it in the root of the repository, with KUBEBUILDER_ASSETS set: make bench-fleet does both.
+// It runs etcd, an API server and the built controller as processes, and the servers of all groups in its
+// own process, on loopback addresses. Start it in the root of the repository, with KUBEBUILDER_ASSETS
+// set: make bench-fleet does both.
 package main
 
 import (
@@ -74,8 +76,14 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	b := &bench{options: o, full: o.sizes[len(o.sizes)-1], began: time.Now(), report: &report{Hardware: hardware(), Yardstick: verifications.Seconds(), progress: os.Stdout}}
-	b.say("%s; 1,000 P-256 verifications take %s; logs and report are in %s", b.report.Hardware, verifications.Round(time.Millisecond), o.out)
+	b := &bench{
+		options: o,
+		full:    o.sizes[len(o.sizes)-1],
+		began:   time.Now(),
+		report:  &report{Hardware: hardware(), Yardstick: verifications.Seconds(), progress: os.Stdout},
+	}
+	b.say("%s; 1,000 P-256 verifications take %s; logs and report are in %s",
+		b.report.Hardware, verifications.Round(time.Millisecond), o.out)
 	if o.has(partFailover) {
 		if b.release, err = programs.Release(ctx, programs.Commit030, o.cache); err != nil {
 			return err
@@ -149,14 +157,15 @@ func (b *bench) phases(ctx context.Context) {
 	if len(b.groups) > 0 {
 		b.phase(ctx, partRestart, b.restart)
 		b.phase(ctx, partRest, func(ctx context.Context) error { return b.restAtFullSize(ctx, first) })
-		b.phase(ctx, partList, b.list) // after the rest, because the start of a controller leaves the machine no processor time
+		// after the rest, because the start of a controller leaves the machine no processor time
+		b.phase(ctx, partList, b.list)
 		b.phase(ctx, partFailover, b.failovers)
 	}
 	b.report.fail("the run is complete", ctx.Err())
 }
 
-// smallerSizes grows the fleet to its full size, or as far as the machine gets, and measures it on the way. It returns the
-// first measurement, if there was one.
+// smallerSizes grows the fleet to its full size, or as far as the machine gets, and measures it on the way. It returns
+// the first measurement, if there was one.
 func (b *bench) smallerSizes(ctx context.Context) (first window) {
 	for i, size := range b.sizes {
 		b.say("growing to %d groups", size)
@@ -165,7 +174,8 @@ func (b *bench) smallerSizes(ctx context.Context) (first window) {
 			break
 		}
 		if len(b.groups) < size {
-			b.report.fail(fmt.Sprintf("%d groups", size), fmt.Errorf("this machine set up %d groups in %s", len(b.groups), b.setUp.Round(time.Second)))
+			b.report.fail(fmt.Sprintf("%d groups", size),
+				fmt.Errorf("this machine set up %d groups in %s", len(b.groups), b.setUp.Round(time.Second)))
 			break
 		}
 		if (b.has(partSizes) && i < len(b.sizes)-1) || (b.has(partModes) && i == 0) {

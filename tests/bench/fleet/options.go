@@ -26,7 +26,15 @@ const (
 	partFailover part = "failover"
 )
 
-var allParts = []string{string(partModes), string(partSizes), string(partRest), string(partManager), string(partList), string(partRestart), string(partFailover)}
+var allParts = []string{
+	string(partModes),
+	string(partSizes),
+	string(partRest),
+	string(partManager),
+	string(partList),
+	string(partRestart),
+	string(partFailover),
+}
 
 type options struct {
 	program, out, cache                        string
@@ -43,16 +51,22 @@ func parseOptions(args []string) (o options, err error) {
 	f.StringVar(&o.program, "program", "bin/kubectl-mssql", "The built product")
 	f.StringVar(&o.out, "out", "bin/fleet", "Directory for the report, the logs and the profiles")
 	f.StringVar(&o.cache, "cache", "bin/fleet", "Directory that keeps the build of release 0.3.0")
-	f.IntVar(&o.rounds, "rounds", 3, "How often the controllers of 0.3.0 and of --program take turns in the phase failover")
+	f.IntVar(&o.rounds, "rounds", 3,
+		"How often the controllers of 0.3.0 and of --program take turns in the phase failover")
 	f.IntSliceVar(&o.sizes, "groups", []int{30, 100, 300}, "Sizes through which the fleet grows")
-	f.IntVar(&o.real, "real", 30, "Groups that keep real instance managers, and lose their primaries at once: the last ones")
+	f.IntVar(&o.real, "real", 30,
+		"Groups that keep real instance managers, and lose their primaries at once: the last ones")
 	f.StringSliceVar(&o.parts, "parts", allParts, "Phases to run")
-	f.DurationVar(&o.window, "window", time.Minute, "Length of a measurement of modes and sizes; under a minute, it counts passes by chance")
+	f.DurationVar(&o.window, "window", time.Minute,
+		"Length of a measurement of modes and sizes; under a minute, it counts passes by chance")
 	f.DurationVar(&o.rest, "rest", 10*time.Minute, "Length of the measurement at the last size")
 	f.DurationVar(&o.manager, "manager", 2*time.Minute, "Length of the measurement of instance managers")
-	f.DurationVar(&o.profile, "profile", 0, "Length of a CPU profile of the controller after each measurement; 0 for none")
-	f.DurationVar(&o.setupLimit, "setup-limit", 15*time.Minute, "Time for creating groups, after which only those of --real are added")
-	f.StringArrayVar(&o.controllerFlags, "controller-flag", nil, "A further flag of the controller, such as --log-level=debug")
+	f.DurationVar(&o.profile, "profile", 0,
+		"Length of a CPU profile of the controller after each measurement; 0 for none")
+	f.DurationVar(&o.setupLimit, "setup-limit", 15*time.Minute,
+		"Time for creating groups, after which only those of --real are added")
+	f.StringArrayVar(&o.controllerFlags, "controller-flag", nil,
+		"A further flag of the controller, such as --log-level=debug")
 	o.farmProfiles.AddTo(f)
 	if err := f.Parse(args); err != nil {
 		return o, err
@@ -81,5 +95,6 @@ func (o options) has(p part) bool { return slices.Contains(o.parts, string(p)) }
 // limit is the time after which a run is aborted.
 func (o options) limit() time.Duration {
 	const phases = 20 * time.Minute
-	return time.Duration(1+o.rounds)*phases + o.setupLimit + o.rest + 2*o.manager + time.Duration(len(o.sizes)+2)*(o.window+o.profile)
+	return time.Duration(1+o.rounds)*phases + o.setupLimit + o.rest + 2*o.manager +
+		time.Duration(len(o.sizes)+2)*(o.window+o.profile)
 }

@@ -38,15 +38,15 @@ const (
 	restLimit = 45 * time.Second
 	// afterPasses is the pause between the last pass that a start causes and a window.
 	afterPasses = 7 * time.Second
-	// afterStart covers a controller's election and its first checks of databases and logins. A new group's status also changes
-	// for a minute, until its instance managers have read the backup history.
+	// afterStart covers a controller's election and its first checks of databases and logins. A new group's status also
+	// changes for a minute, until its instance managers have read the backup history.
 	afterStart = 75 * time.Second
 	// loopWindow is enough for a loop with a period of 2 s.
 	loopWindow = 20 * time.Second
 )
 
-// awaitRest waits until all groups rest. If they do not, that is a failed check, and the run continues. The farm keeps its
-// garbage until the returned function is called.
+// awaitRest waits until all groups rest. If they do not, that is a failed check, and the run continues. The farm keeps
+// its garbage until the returned function is called.
 func (b *bench) awaitRest(ctx context.Context) (measured func()) {
 	pause(ctx, time.Until(b.controller.started.Add(afterStart)))
 	measured = b.keepGarbage()
@@ -102,7 +102,8 @@ func (b *bench) modes(ctx context.Context, usual window) (err error) {
 	if err != nil {
 		return err
 	}
-	b.report.goal("CPU with older instance managers, compared with a pass every 2 s", bySQL.Controller/loop.Controller, 1.0/5, "")
+	b.report.goal("CPU with older instance managers, compared with a pass every 2 s",
+		bySQL.Controller/loop.Controller, 1.0/5, "")
 	b.report.atMost("the same, as a check", bySQL.Controller/loop.Controller, mostBySQL, "")
 	return nil
 }
@@ -128,14 +129,21 @@ func (b *bench) checkRest(w window) {
 	r.atMost("passes per group and minute", w.Passes, mostPasses, "")
 	r.atMost("writes other than Lease renewals", w.Writes.sum(), 0, "")
 	if renewals := w.Requests["PUT leases"]; renewals < 25 {
-		r.fail("the Leases are renewed every 2 s", fmt.Errorf("the API server counted %.1f renewals per group and minute", renewals))
+		r.fail("the Leases are renewed every 2 s",
+			fmt.Errorf("the API server counted %.1f renewals per group and minute", renewals))
 	}
 }
 
 func (b *bench) checkGrowth(first, last window) {
-	b.report.atMost(fmt.Sprintf("CPU per group at %d groups, compared with %d", last.Groups, first.Groups), last.perGroup()/first.perGroup(), mostGrowth, "")
+	b.report.atMost(
+		fmt.Sprintf("CPU per group at %d groups, compared with %d", last.Groups, first.Groups),
+		last.perGroup()/first.perGroup(),
+		mostGrowth,
+		"",
+	)
 	more := float64(last.Groups - first.Groups)
-	b.report.note("Each further group costs the controller %.3f %% of a core and %.2f MiB.", 100*(last.Controller-first.Controller)/more, (last.PeakMiB-first.PeakMiB)/more)
+	b.report.note("Each further group costs the controller %.3f %% of a core and %.2f MiB.",
+		100*(last.Controller-first.Controller)/more, (last.PeakMiB-first.PeakMiB)/more)
 }
 
 var listedGroup = regexp.MustCompile(`\bteam-\d+/db\d+ `)
@@ -154,7 +162,12 @@ func (b *bench) list(ctx context.Context) error {
 		}
 		times = append(times, time.Since(began))
 	}
-	b.report.goal(fmt.Sprintf("`list -A` of %d groups, slowest of three", len(b.groups)), slices.Max(times).Seconds(), mostList.Seconds(), " s")
+	b.report.goal(
+		fmt.Sprintf("`list -A` of %d groups, slowest of three", len(b.groups)),
+		slices.Max(times).Seconds(),
+		mostList.Seconds(),
+		" s",
+	)
 	b.report.absolute("the same, as a check", slices.Max(times).Seconds(), slowestList, " s")
 	return nil
 }
@@ -166,7 +179,12 @@ func (b *bench) restart(ctx context.Context) error {
 	if err := b.restartController(ctx, syscall.SIGKILL); err != nil {
 		return err
 	}
-	b.report.goal(fmt.Sprintf("controller killed, until a new one watches %d groups", len(b.groups)), time.Since(began).Seconds(), mostUnwatched.Seconds(), " s")
+	b.report.goal(
+		fmt.Sprintf("controller killed, until a new one watches %d groups", len(b.groups)),
+		time.Since(began).Seconds(),
+		mostUnwatched.Seconds(),
+		" s",
+	)
 	b.report.absolute("the same, as a check", time.Since(began).Seconds(), longestUnwatched, " s")
 	cpu, errCPU := b.controller.cpu()
 	peak, errPeak := b.controller.peakMiB()
@@ -178,23 +196,32 @@ var managerFigure = regexp.MustCompile(`\| [^|]+, (ms a minute|MiB) \|.*`)
 
 // managers measures real controllers and instance managers in processes of their own.
 func (b *bench) managers(ctx context.Context) error {
-	cmd := exec.CommandContext(ctx, "make", "--no-print-directory", "-s", "bench-manager", "BENCH_MANAGER_FOR="+b.manager.String())
+	cmd := exec.CommandContext(
+		ctx, "make", "--no-print-directory", "-s", "bench-manager", "BENCH_MANAGER_FOR="+b.manager.String(),
+	)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	cmd.WaitDelay = 10 * time.Second
 	out, err := cmd.CombinedOutput()
-	b.report.fail("save the log of the instance managers' check", os.WriteFile(filepath.Join(b.out, "manager.log"), out, 0o600))
+	b.report.fail("save the log of the instance managers' check",
+		os.WriteFile(filepath.Join(b.out, "manager.log"), out, 0o600))
 	figures := managerFigure.FindAllString(string(out), -1)
 	if err == nil && len(figures) == 0 {
 		err = errors.New("it has printed no figure")
 	}
 	if len(figures) > 0 {
-		b.report.note("| One group at rest | 0.3.0 | This build | Ratio | Goal |\n| --- | --- | --- | --- | --- |\n%s", strings.Join(figures, "\n"))
+		b.report.note("| One group at rest | 0.3.0 | This build | Ratio | Goal |\n| --- | --- | --- | --- | --- |\n%s",
+			strings.Join(figures, "\n"))
 	}
 	if err != nil {
 		return fmt.Errorf("make bench-manager, whose output is in manager.log: %w", err)
 	}
-	b.report.record(check{Name: "cost of one group at rest", Result: "see below", Goal: "that of `make bench-manager`", Verdict: passed})
+	b.report.record(check{
+		Name:    "cost of one group at rest",
+		Result:  "see below",
+		Goal:    "that of `make bench-manager`",
+		Verdict: passed,
+	})
 	return nil
 }
 
@@ -202,5 +229,7 @@ func (b *bench) saveProfiles(ctx context.Context, name string) error {
 	if b.profile == 0 {
 		return nil
 	}
-	return b.controller.saveProfiles(ctx, filepath.Join(b.out, fmt.Sprintf("%d-%s", len(b.groups), strings.ReplaceAll(name, " ", "-"))), b.profile)
+	return b.controller.saveProfiles(
+		ctx, filepath.Join(b.out, fmt.Sprintf("%d-%s", len(b.groups), strings.ReplaceAll(name, " ", "-"))), b.profile,
+	)
 }

@@ -24,7 +24,8 @@ import (
 const (
 	// relist is how long a kubelet takes on average to notice that a container has exited.
 	relist = 500 * time.Millisecond
-	// probeEvery is the period of the readiness probe, and of updating mounted files. A pod that is not ready is asked sooner.
+	// probeEvery is the period of the readiness probe, and of updating mounted files. A pod that is not
+	// ready is asked sooner.
 	probeEvery = 5 * time.Second
 )
 
@@ -49,8 +50,12 @@ func (f *farm) startPod(object *corev1.Pod) {
 	ctx, cancel := context.WithCancel(f.ctx)
 	stopped := make(chan struct{})
 	p := &pod{
-		Pod: object, farm: f, root: filepath.Join(f.dir, object.Name), log: f.log.With("replica", object.Name),
-		stop: func() { cancel(); <-stopped }, mounted: map[string]string{},
+		Pod:     object,
+		farm:    f,
+		root:    filepath.Join(f.dir, object.Name),
+		log:     f.log.With("replica", object.Name),
+		stop:    func() { cancel(); <-stopped },
+		mounted: map[string]string{},
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -64,7 +69,11 @@ func (f *farm) startPod(object *corev1.Pod) {
 }
 
 func (p *pod) run(ctx context.Context) {
-	s := corev1.ContainerStatus{Name: v1alpha1.ContainerName, Image: p.Spec.Containers[0].Image, ImageID: "sha256:simulated"}
+	s := corev1.ContainerStatus{
+		Name:    v1alpha1.ContainerName,
+		Image:   p.Spec.Containers[0].Image,
+		ImageID: "sha256:simulated",
+	}
 	for ctx.Err() == nil {
 		started := metav1.Now() // a container that seems younger than its manager is no proof of that manager's end
 		c, err := p.startContainer(ctx, fmt.Sprintf("%.8s-%d", p.UID, s.RestartCount))
@@ -84,7 +93,11 @@ func (p *pod) run(ctx context.Context) {
 			return
 		}
 		s.Started, s.State = ptr.To(false), corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: 137, Reason: "Error", ContainerID: s.ContainerID, StartedAt: started, FinishedAt: metav1.Now(),
+			ExitCode:    137,
+			Reason:      "Error",
+			ContainerID: s.ContainerID,
+			StartedAt:   started,
+			FinishedAt:  metav1.Now(),
 		}}
 		p.report(ctx, s)
 		for waits := true; waits; {
@@ -97,8 +110,8 @@ func (p *pod) run(ctx context.Context) {
 // probe reports the container's readiness until it exits.
 func (p *pod) probe(c *container, s corev1.ContainerStatus) {
 	p.report(c.ctx, s)
-	// No SQL Server is ready in the second in which it starts. One that seems to be can leave the Lease without the ID of
-	// its container, and then its exit is no proof that it has stopped.
+	// No SQL Server is ready in the second in which it starts. One that seems to be can leave the Lease without the ID
+	// of its container, and then its exit is no proof that it has stopped.
 	for wait := time.Second; pause(c.ctx, wait); {
 		wait = min(wait, relist)
 		if ready := c.loops.Ready() == nil; ready != s.Ready {
@@ -123,7 +136,11 @@ func (p *pod) report(ctx context.Context, s corev1.ContainerStatus) {
 		ready = corev1.ConditionTrue
 	}
 	status := corev1.PodStatus{
-		Phase: corev1.PodRunning, PodIP: p.ip, PodIPs: []corev1.PodIP{{IP: p.ip}}, StartTime: &p.CreationTimestamp, ContainerStatuses: []corev1.ContainerStatus{s},
+		Phase:             corev1.PodRunning,
+		PodIP:             p.ip,
+		PodIPs:            []corev1.PodIP{{IP: p.ip}},
+		StartTime:         &p.CreationTimestamp,
+		ContainerStatuses: []corev1.ContainerStatus{s},
 		Conditions: []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionTrue, LastTransitionTime: p.CreationTimestamp},
 			{Type: corev1.PodInitialized, Status: corev1.ConditionTrue, LastTransitionTime: p.CreationTimestamp},
@@ -136,7 +153,11 @@ func (p *pod) report(ctx context.Context, s corev1.ContainerStatus) {
 		if err != nil {
 			return err
 		}
-		return p.farm.live.Status().Patch(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name}}, client.RawPatch(types.MergePatchType, patch))
+		return p.farm.live.Status().Patch(
+			ctx,
+			&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name}},
+			client.RawPatch(types.MergePatchType, patch),
+		)
 	})
 	if err != nil && ctx.Err() == nil {
 		p.log.Error("Cannot report the pod's status", "err", err)
@@ -176,7 +197,9 @@ func (p *pod) filesOf(ctx context.Context, v corev1.VolumeSource) (version strin
 	switch {
 	case v.Secret != nil:
 		var s corev1.Secret
-		if err = p.farm.cached.Get(ctx, client.ObjectKey{Namespace: p.Namespace, Name: v.Secret.SecretName}, &s); ptr.Deref(v.Secret.Optional, false) {
+		if err = p.farm.cached.Get(
+			ctx, client.ObjectKey{Namespace: p.Namespace, Name: v.Secret.SecretName}, &s,
+		); ptr.Deref(v.Secret.Optional, false) {
 			err = client.IgnoreNotFound(err)
 		}
 		version = s.ResourceVersion

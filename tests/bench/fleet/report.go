@@ -47,14 +47,19 @@ type report struct {
 }
 
 const (
-	windowHead = "| Groups | State | Seconds | Cores | % of a core per group | Peak MiB | Passes | Glances | SQL batches | Handshakes | API calls | Logins | Writes | Machine, cores |\n" +
+	windowHead = "| Groups | State | Seconds | Cores | % of a core per group | Peak MiB | Passes | Glances | SQL " +
+		"batches | Handshakes | API calls | Logins | Writes | Machine, cores |\n" +
 		"| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |\n"
 	checkHead = "| Check | Result | Goal | Verdict |\n| --- | --- | --- | --- |\n"
 )
 
 func (w window) row() string {
-	return fmt.Sprintf("| %d | %s | %.0f | %.3f | %.3f | %.0f | %.2f | %.1f | %.1f | %.2f | %.1f | %.0f | %.0f | %.2f |\n", w.Groups, w.Name, w.Seconds,
-		w.Controller, 100*w.perGroup(), w.PeakMiB, w.Passes, w.Glances, w.Batches, w.Handshakes, w.Calls.sum(), w.Logins, w.Writes.sum(), w.Machine)
+	return fmt.Sprintf(
+		"| %d | %s | %.0f | %.3f | %.3f | %.0f | %.2f | %.1f | %.1f | %.2f | %.1f | %.0f | %.0f | %.2f |\n",
+		w.Groups, w.Name, w.Seconds,
+		w.Controller, 100*w.perGroup(), w.PeakMiB, w.Passes, w.Glances, w.Batches, w.Handshakes, w.Calls.sum(),
+		w.Logins, w.Writes.sum(), w.Machine,
+	)
 }
 
 func (c check) row() string {
@@ -107,7 +112,12 @@ func (r *report) absolute(name string, got, most float64, unit string) {
 }
 
 func compare(name string, got, most float64, unit string) check {
-	c := check{Name: name, Result: fmt.Sprintf("%.4g%s", got, unit), Goal: fmt.Sprintf("at most %.3g%s", most, unit), Verdict: failed}
+	c := check{
+		Name:    name,
+		Result:  fmt.Sprintf("%.4g%s", got, unit),
+		Goal:    fmt.Sprintf("at most %.3g%s", most, unit),
+		Verdict: failed,
+	}
 	if got <= most {
 		c.Verdict = passed
 	}
@@ -121,7 +131,8 @@ func (r *report) failed() bool {
 func (r *report) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s. 1,000 P-256 verifications take %.3f s.\n\n", r.Hardware, r.Yardstick)
-	b.WriteString("Figures are the controller's. Passes, glances, batches, handshakes and API calls are per group and minute; logins and writes are totals.\n\n" + windowHead)
+	b.WriteString("Figures are the controller's. Passes, glances, batches, handshakes and API calls are per group " +
+		"and minute; logins and writes are totals.\n\n" + windowHead)
 	for _, w := range r.Windows {
 		b.WriteString(w.row())
 	}

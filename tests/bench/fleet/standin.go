@@ -34,8 +34,9 @@ func (c *stoppableClock) now() lease.Instant {
 func (c *stoppableClock) isStopped() bool { return c.stopped.Load() != nil }
 
 // standIn makes the container nearly free for the machine, and leaves it the same for the controller. The clock and the
-// loops of the instance manager stop, so it answers forever as it does now, and still carries out tasks. The server keeps
-// running. On the primary, a small loop renews the Lease and the write lease. If that fails, the group is revived.
+// loops of the instance manager stop, so it answers forever as it does now, and still carries out tasks.
+// The server keeps running. On the primary, a small loop renews the Lease and the write lease. If that
+// fails, the group is revived.
 func (c *container) standIn(g *group, primary bool) {
 	now := c.clock.now()
 	c.clock.stopped.Store(&now)
@@ -104,11 +105,12 @@ func (c *container) renewWriteLease(ctx context.Context, conn mssql.Conn) error 
 	valid := c.config.Timing.AG().L
 	ctx, cancel := context.WithTimeout(ctx, valid)
 	defer cancel()
-	return mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(tsql.Guard{Group: c.config.Group, Until: time.Now().Add(valid).UTC()}, valid))
+	return mssql.ExecGuarded(ctx, conn,
+		tsql.RenewWriteLease(tsql.Guard{Group: c.config.Group, Until: time.Now().Add(valid).UTC()}, valid))
 }
 
-// finishing returns a context that ends only at its deadline. A call that is under way when the loops stop must finish, or
-// the stand-in would report its failure forever.
+// finishing returns a context that ends only at its deadline. A call that is under way when the loops stop must finish,
+// or the stand-in would report its failure forever.
 func finishing(ctx context.Context) (context.Context, context.CancelFunc) {
 	deadline, ok := ctx.Deadline()
 	if !ok {

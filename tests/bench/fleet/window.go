@@ -35,7 +35,8 @@ type window struct {
 	Glances    float64 `json:"glances"`
 	Batches    float64 `json:"batches"`
 	Handshakes float64 `json:"handshakes"`
-	// Calls are the controller's requests to the API server by method. Requests are those of all clients, by verb and kind.
+	// Calls are the controller's requests to the API server by method. Requests are those of all clients,
+	// by verb and kind.
 	Calls    counts `json:"controllerCalls"`
 	Requests counts `json:"apiServerRequests"`
 
@@ -55,8 +56,10 @@ type load struct {
 }
 
 func (l load) String() string {
-	return fmt.Sprintf("%.2f cores for the controller, %.2f for the farm and %.2f for the whole machine, of which %.2f were stolen",
-		l.Controller, l.Farm, l.Machine, l.Stolen)
+	return fmt.Sprintf(
+		"%.2f cores for the controller, %.2f for the farm and %.2f for the whole machine, of which %.2f were stolen",
+		l.Controller, l.Farm, l.Machine, l.Stolen,
+	)
 }
 
 func (w window) perGroup() float64 { return w.Controller / float64(w.Groups) }
@@ -77,7 +80,12 @@ func (b *bench) startLoad() func() (load, time.Duration, error) {
 		after, err := read()
 		took := time.Since(began)
 		cores := func(i int) float64 { return (after[i] - before[i]).Seconds() / took.Seconds() }
-		return load{Controller: cores(0), Farm: cores(1), Machine: float64(runtime.NumCPU()) - cores(2), Stolen: cores(3)}, took, errors.Join(errBefore, err)
+		return load{
+			Controller: cores(0),
+			Farm:       cores(1),
+			Machine:    float64(runtime.NumCPU()) - cores(2),
+			Stolen:     cores(3),
+		}, took, errors.Join(errBefore, err)
 	}
 }
 
@@ -94,7 +102,11 @@ func (b *bench) read(ctx context.Context) (r reading, err error) {
 	var errs [3]error
 	r.metrics, errs[0] = b.controller.scrape(ctx)
 	r.at = time.Now()
-	r.farm = counts{"logins": float64(b.farm.logins.Load()), "batches": float64(b.farm.batches.Load()), "handshakes": float64(b.farm.handshakes.Load())}
+	r.farm = counts{
+		"logins":     float64(b.farm.logins.Load()),
+		"batches":    float64(b.farm.batches.Load()),
+		"handshakes": float64(b.farm.handshakes.Load()),
+	}
 	r.requests, errs[1] = b.plane.requests(ctx)
 	errs[2] = b.plane.client.List(ctx, &r.leases, client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})
 	return r, errors.Join(errs[:]...)
@@ -146,11 +158,17 @@ func between(before, after reading, groups int) window {
 	}
 	farm := after.farm.since(before.farm)
 	return window{
-		Groups: groups, Seconds: took.Seconds(),
-		Passes: grown(metricPasses, "").sum() * rate, Glances: grown(metricGlances, "").sum() * rate,
-		Batches: farm["batches"] * rate, Handshakes: farm["handshakes"] * rate,
-		Calls: grown("rest_client_requests_total", "method").times(rate), Requests: after.requests.since(before.requests).times(rate),
-		Logins: farm["logins"], Writes: writesBetween(before, after), Wakes: grown(metricWakes, "reason"),
+		Groups:     groups,
+		Seconds:    took.Seconds(),
+		Passes:     grown(metricPasses, "").sum() * rate,
+		Glances:    grown(metricGlances, "").sum() * rate,
+		Batches:    farm["batches"] * rate,
+		Handshakes: farm["handshakes"] * rate,
+		Calls:      grown("rest_client_requests_total", "method").times(rate),
+		Requests:   after.requests.since(before.requests).times(rate),
+		Logins:     farm["logins"],
+		Writes:     writesBetween(before, after),
+		Wakes:      grown(metricWakes, "reason"),
 	}
 }
 
@@ -159,7 +177,8 @@ func writesBetween(before, after reading) counts {
 	writes := after.requests.since(before.requests)
 	maps.DeleteFunc(writes, func(request string, _ float64) bool {
 		verb, _, _ := strings.Cut(request, " ")
-		return request == "PUT leases" || !slices.Contains([]string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}, verb)
+		return request == "PUT leases" ||
+			!slices.Contains([]string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}, verb)
 	})
 	old := map[string]*coordinationv1.Lease{}
 	for i := range before.leases.Items {

@@ -109,9 +109,16 @@ func (l *ledger) read(server string) {
 func (l *ledger) report(now time.Time) Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r := Report{Client: l.client, Acknowledged: append([]Range{}, l.acked...), Count: l.count,
-		Unknown: append([]int64{}, l.unknown...), Gaps: append([]Gap{}, l.gaps...), LastAck: l.lastAck, LastError: l.lastErr,
-		Readings: maps.Clone(l.reads)}
+	r := Report{
+		Client:       l.client,
+		Acknowledged: append([]Range{}, l.acked...),
+		Count:        l.count,
+		Unknown:      append([]int64{}, l.unknown...),
+		Gaps:         append([]Gap{}, l.gaps...),
+		LastAck:      l.lastAck,
+		LastError:    l.lastErr,
+		Readings:     maps.Clone(l.reads),
+	}
 	longest := l.longest
 	waited := l.waited
 	if !l.lastAck.IsZero() {

@@ -18,8 +18,17 @@ func TestLedger_KeepsRangesGapsAndUnknownRows(t *testing.T) {
 	l.fail(4, false, errors.New("refused"), at.Add(2*time.Second))
 	l.ack(4, at.Add(5*time.Second))
 	got := l.report(at.Add(6 * time.Second))
-	want := Report{Client: "a", Acknowledged: []Range{{First: 1, Last: 2}, {First: 4, Last: 4}}, Count: 3, Unknown: []int64{3},
-		Gaps: []Gap{{From: at.Add(100 * time.Millisecond), Seconds: 4.9, Failed: at.Add(time.Second)}}, LongestGap: 4.9, Waited: 5.9, LastAck: at.Add(5 * time.Second), LastError: "refused"}
+	want := Report{
+		Client:       "a",
+		Acknowledged: []Range{{First: 1, Last: 2}, {First: 4, Last: 4}},
+		Count:        3,
+		Unknown:      []int64{3},
+		Gaps:         []Gap{{From: at.Add(100 * time.Millisecond), Seconds: 4.9, Failed: at.Add(time.Second)}},
+		LongestGap:   4.9,
+		Waited:       5.9,
+		LastAck:      at.Add(5 * time.Second),
+		LastError:    "refused",
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}

@@ -44,8 +44,10 @@ func run() error {
 	flag.StringVar(&s.server, "server", "", "host:port of the listener")
 	flag.StringVar(&s.database, "database", "orders", "database to write to")
 	flag.StringVar(&s.client, "client", "", "name of this client, the first part of each row's key")
-	flag.StringVar(&s.binding, "binding", "", "directory with the connection Secret of a login, instead of -server and -password-file")
-	flag.BoolVar(&environment, "environment", false, "demand that every file of -binding is an environment variable too")
+	flag.StringVar(&s.binding, "binding", "",
+		"directory with the connection Secret of a login, instead of -server and -password-file")
+	flag.BoolVar(&environment, "environment", false,
+		"demand that every file of -binding is an environment variable too")
 	flag.StringVar(&passwordFile, "password-file", "/secret/password", "file with the password of sa")
 	flag.DurationVar(&s.interval, "interval", 20*time.Millisecond, "pause between two rows")
 	flag.DurationVar(&s.timeout, "timeout", 3*time.Second, "how long one row may take")
@@ -100,7 +102,8 @@ func sameEnvironment(dir string) error {
 			return err
 		}
 		if value, ok := os.LookupEnv(filepath.Base(f)); !ok || value != string(b) {
-			return fmt.Errorf("the environment variable %s exists: %v, and is not the same as its file", filepath.Base(f), ok)
+			return fmt.Errorf("the environment variable %s exists: %v, and is not the same as its file",
+				filepath.Base(f), ok)
 		}
 	}
 	return nil
@@ -112,9 +115,20 @@ func (s settings) uri(key string) (string, error) {
 		b, err := os.ReadFile(filepath.Join(s.binding, key))
 		return string(b), err
 	}
-	q := url.Values{"database": {s.database}, "encrypt": {"true"}, "TrustServerCertificate": {"true"},
-		"dial timeout": {"2"}, "connection timeout": {"5"}, "app name": {"writer " + s.client}}
-	return (&url.URL{Scheme: "sqlserver", User: url.UserPassword("sa", s.password), Host: s.server, RawQuery: q.Encode()}).String(), nil
+	q := url.Values{
+		"database":               {s.database},
+		"encrypt":                {"true"},
+		"TrustServerCertificate": {"true"},
+		"dial timeout":           {"2"},
+		"connection timeout":     {"5"},
+		"app name":               {"writer " + s.client},
+	}
+	return (&url.URL{
+		Scheme:   "sqlserver",
+		User:     url.UserPassword("sa", s.password),
+		Host:     s.server,
+		RawQuery: q.Encode(),
+	}).String(), nil
 }
 
 func (s settings) open(key string) (*sql.DB, error) {
@@ -135,7 +149,8 @@ func read(ctx context.Context, s settings, l *ledger) {
 		rowCtx, cancel := context.WithTimeout(ctx, s.timeout)
 		var server string
 		var rows int64
-		if err = db.QueryRowContext(rowCtx, `SELECT @@SERVERNAME, COUNT_BIG(*) FROM dbo.written`).Scan(&server, &rows); err == nil {
+		if err = db.QueryRowContext(rowCtx,
+			`SELECT @@SERVERNAME, COUNT_BIG(*) FROM dbo.written`).Scan(&server, &rows); err == nil {
 			l.read(server)
 		}
 		cancel()
@@ -178,7 +193,8 @@ func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64
 		return fmt.Errorf("the session is in database %s, not in %s", database, s.database)
 	}
 	const table = `IF OBJECT_ID(N'dbo.written') IS NULL CREATE TABLE dbo.written (client nvarchar(64) NOT NULL, n bigint NOT NULL, PRIMARY KEY (client, n))`
-	if _, err := conn.ExecContext(connectCtx, table); err != nil && !strings.Contains(err.Error(), "already an object") {
+	if _, err := conn.ExecContext(connectCtx, table); err != nil &&
+		!strings.Contains(err.Error(), "already an object") {
 		return err
 	}
 	for ctx.Err() == nil {

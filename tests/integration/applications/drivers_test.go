@@ -81,7 +81,11 @@ func text(t *testing.T, to connstr.Target, d connstr.Driver) string {
 // odd has every printable character in each value. A login cannot have a backslash, and no name begins or ends with a
 // blank; a password may.
 func odd(without string) applications.Login {
-	return applications.Login{Name: "w b" + printable(`\`+without), Password: " " + printable(without) + " ", Database: "d b" + printable(without)}
+	return applications.Login{
+		Name:     "w b" + printable(`\`+without),
+		Password: " " + printable(without) + " ",
+		Database: "d b" + printable(without),
+	}
 }
 
 func TestGo(t *testing.T) {
@@ -148,7 +152,8 @@ func TestDotNet(t *testing.T) {
 			"SSL_CERT_FILE=" + filepath.Join(to.Dir, connstr.FileCA), "HOME=" + t.TempDir(),
 			"POWERSHELL_TELEMETRY_OPTOUT=1", "POWERSHELL_UPDATECHECK=Off", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1",
 		}
-		check(t, name, to, run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, filepath.Join(programs, "pwsh"), "-NoProfile", "-NonInteractive", "-File", "testdata/dotnet.ps1"))
+		check(t, name, to, run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, filepath.Join(programs, "pwsh"),
+			"-NoProfile", "-NonInteractive", "-File", "testdata/dotnet.ps1"))
 	}
 }
 
@@ -163,8 +168,13 @@ func TestDotNet_Node(t *testing.T) {
 		check(t, name, to, run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, "node", "testdata/dotnet.js"))
 	}
 	to = outside(to)
-	env := []string{"NODE_PATH=" + modules, "NODE_EXTRA_CA_CERTS=" + filepath.Join(to.Dir, connstr.FileCA), "SERVER_NAME=" + applications.Host}
-	check(t, "by another address", to, run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, "node", "testdata/dotnet.js"))
+	env := []string{
+		"NODE_PATH=" + modules,
+		"NODE_EXTRA_CA_CERTS=" + filepath.Join(to.Dir, connstr.FileCA),
+		"SERVER_NAME=" + applications.Host,
+	}
+	check(t, "by another address", to,
+		run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, "node", "testdata/dotnet.js"))
 }
 
 // FreeTDS' driver, registered under the name that the strings have, reads them as Microsoft's does, but for a closing
@@ -209,7 +219,12 @@ func TestSqlcmd(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		c := exec.CommandContext(ctx, "sh", "-c", text(t, to, connstr.Sqlcmd))
-		c.Env = []string{"PATH=" + programs, "HOME=" + t.TempDir(), "SQLCMDPASSWORD=" + to.Password, "SSL_CERT_FILE=" + filepath.Join(to.Dir, connstr.FileCA)}
+		c.Env = []string{
+			"PATH=" + programs,
+			"HOME=" + t.TempDir(),
+			"SQLCMDPASSWORD=" + to.Password,
+			"SSL_CERT_FILE=" + filepath.Join(to.Dir, connstr.FileCA),
+		}
 		c.Stdin = strings.NewReader("PRINT SUSER_SNAME()\nPRINT DB_NAME()\nGO\n")
 		out, err := c.CombinedOutput()
 		return string(out), err

@@ -1,5 +1,6 @@
-// Package applications connects to a simulated server as applications do: with the strings of pkg/util/connstr as they are
-// printed, and the drivers that applications use. Each driver parses the string itself and checks the server's certificate.
+// Package applications connects to a simulated server as applications do: with the strings of
+// pkg/util/connstr as they are printed, and the drivers that applications use. Each driver parses the
+// string itself and checks the server's certificate.
 package applications
 
 import (
@@ -25,8 +26,8 @@ const (
 // Login is one on the server, and the database that it may use.
 type Login struct{ Name, Password, Database string }
 
-// Start runs servers whose certificate an authority signed, each with a login that may use one database. The authority's
-// certificate lies in the targets' Dir.
+// Start runs servers whose certificate an authority signed, each with a login that may use one database. The
+// authority's certificate lies in the targets' Dir.
 func Start(t testing.TB, n int, l Login) []connstr.Target {
 	t.Helper()
 	now := time.Now()
@@ -38,7 +39,13 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 	if err != nil {
 		t.Fatal(err)
 	}
-	leaf, key, err := ca.Issue(certs.Leaf{CommonName: Host, DNSNames: []string{Host, ReadOnlyHost, "localhost"}, Server: true, RSA: true, Validity: certs.ServerValidity}, now)
+	leaf, key, err := ca.Issue(certs.Leaf{
+		CommonName: Host,
+		DNSNames:   []string{Host, ReadOnlyHost, "localhost"},
+		Server:     true,
+		RSA:        true,
+		Validity:   certs.ServerValidity,
+	}, now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,18 +60,30 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 		}
 	}
 	var out []connstr.Target
-	for _, node := range simserver.StartCluster(t, n, simserver.ClusterOptions{Name: "demo", Change: func(_ int, c *simserver.Config) { c.Certificate = pair }}).Nodes {
+	for _, node := range simserver.StartCluster(t, n, simserver.ClusterOptions{
+		Name:   "demo",
+		Change: func(_ int, c *simserver.Config) { c.Certificate = pair },
+	}).Nodes {
 		db := node.Open(t, nil)
 		for _, batch := range []string{
 			"CREATE DATABASE " + tsql.Ident(l.Database),
-			fmt.Sprintf("CREATE LOGIN %s WITH PASSWORD = %s, CHECK_POLICY = OFF", tsql.Ident(l.Name), tsql.Literal(l.Password)),
-			fmt.Sprintf("USE %s; CREATE USER %s FOR LOGIN %s", tsql.Ident(l.Database), tsql.Ident(l.Name), tsql.Ident(l.Name)),
+			fmt.Sprintf("CREATE LOGIN %s WITH PASSWORD = %s, CHECK_POLICY = OFF",
+				tsql.Ident(l.Name), tsql.Literal(l.Password)),
+			fmt.Sprintf("USE %s; CREATE USER %s FOR LOGIN %s",
+				tsql.Ident(l.Database), tsql.Ident(l.Name), tsql.Ident(l.Name)),
 		} {
 			if _, err := db.ExecContext(t.Context(), batch); err != nil {
 				t.Fatalf("%s: %v", batch, err)
 			}
 		}
-		out = append(out, connstr.Target{Host: "localhost", Port: int32(node.Port), Database: l.Database, Login: l.Name, Password: l.Password, Dir: dir})
+		out = append(out, connstr.Target{
+			Host:     "localhost",
+			Port:     int32(node.Port),
+			Database: l.Database,
+			Login:    l.Name,
+			Password: l.Password,
+			Dir:      dir,
+		})
 	}
 	return out
 }

@@ -41,15 +41,31 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 	g.Status.PrimaryReplica = "demo-0"
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
 	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: web.Name}
-	a.Add(t, g, l, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web-connection"}, Data: map[string][]byte{
-		"host": []byte(applications.Host), "port": []byte("1433"), "ro-host": []byte(applications.ReadOnlyHost), "ro-port": []byte("1433"),
-		"username": []byte(web.Name), "password": []byte(web.Password), "database": []byte(web.Database), connstr.FileCA: ca,
-	}})
+	a.Add(t, g, l, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web-connection"},
+		Data: map[string][]byte{
+			"host":         []byte(applications.Host),
+			"port":         []byte("1433"),
+			"ro-host":      []byte(applications.ReadOnlyHost),
+			"ro-port":      []byte("1433"),
+			"username":     []byte(web.Name),
+			"password":     []byte(web.Password),
+			"database":     []byte(web.Database),
+			connstr.FileCA: ca,
+		},
+	})
 	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary} {
 		name := fmt.Sprintf("demo-%d", i)
 		a.Add(t, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, Labels: map[string]string{v1alpha1.LabelRole: role}},
-			Status:     corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "data",
+				Name:      name,
+				Labels:    map[string]string{v1alpha1.LabelRole: role},
+			},
+			Status: corev1.PodStatus{
+				Phase:      corev1.PodRunning,
+				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+			},
 		})
 		a.Forward(name, fmt.Sprintf("127.0.0.1:%d", servers[i].Port))
 	}
@@ -67,20 +83,33 @@ func TestConnectionString_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	a, _ := group(t)
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "shop"}}
-	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "single"}, Name: web.Name, Connection: v1alpha1.LoginConnection{SecretName: "web-connection"}}
+	l.Spec = v1alpha1.SQLServerLoginSpec{
+		ServerRef:  v1alpha1.ServerReference{Name: "single"},
+		Name:       web.Name,
+		Connection: v1alpha1.LoginConnection{SecretName: "web-connection"},
+	}
 	s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single-client"}}
 	s.Spec.Selector = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
 	a.Add(t, l, s, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
 	for _, d := range connstr.Drivers() {
-		want, err := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}.For(d)
+		want, err := connstr.Target{
+			Host:     applications.Host,
+			Port:     1433,
+			Database: web.Database,
+			Login:    web.Name,
+			Password: web.Password,
+			Dir:      "/bindings/web-connection",
+		}.For(d)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if code, out, errOut := connect(t, a, "connection-string", "single", "--for", string(d)); code != 0 || out != want+"\n" {
+		if code, out, errOut := connect(t, a, "connection-string", "single", "--for", string(d)); code != 0 ||
+			out != want+"\n" {
 			t.Errorf("--for %s: exit %d\n%swant\n%s\n%s", d, code, out, want, errOut)
 		}
 	}
-	if code, _, errOut := connect(t, a, "connection-string", "single", "--read-only"); code != 2 || !strings.Contains(errOut, "no replicas to read from") {
+	if code, _, errOut := connect(t, a, "connection-string", "single", "--read-only"); code != 2 ||
+		!strings.Contains(errOut, "no replicas to read from") {
 		t.Errorf("exit %d\n%s", code, errOut)
 	}
 }
@@ -101,7 +130,14 @@ func connect(t *testing.T, a *clitest.API, args ...string) (code int, out, errOu
 func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 	t.Parallel()
 	a, _ := group(t)
-	inside := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}
+	inside := connstr.Target{
+		Host:     applications.Host,
+		Port:     1433,
+		Database: web.Database,
+		Login:    web.Name,
+		Password: web.Password,
+		Dir:      "/bindings/web-connection",
+	}
 	reading := inside
 	reading.Host = applications.ReadOnlyHost
 	reading.ReadOnly = true
@@ -111,7 +147,9 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 	outside.CertificateName = applications.Host
 	outside.Dir = "."
 	a.Change("services", "data", "demo-rw", func(u *unstructured.Unstructured) {
-		if err := unstructured.SetNestedSlice(u.Object, []any{map[string]any{"hostname": "sql.example.com"}}, "status", "loadBalancer", "ingress"); err != nil {
+		if err := unstructured.SetNestedSlice(
+			u.Object, []any{map[string]any{"hostname": "sql.example.com"}}, "status", "loadBalancer", "ingress",
+		); err != nil {
 			t.Error(err)
 		}
 	})
@@ -119,13 +157,20 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 		for flags, want := range map[string]struct {
 			to  connstr.Target
 			pod string
-		}{"": {to: inside, pod: "demo-0"}, " --read-only": {to: reading, pod: "demo-1"}, " --external": {to: outside, pod: "demo-0"}} {
+		}{
+			"":             {to: inside, pod: "demo-0"},
+			" --read-only": {to: reading, pod: "demo-1"},
+			" --external":  {to: outside, pod: "demo-0"},
+		} {
 			code, out, errOut := connect(t, a, strings.Fields("connection-string demo --for "+string(d)+flags)...)
 			text, err := want.to.For(d)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if code != 0 || out != text+"\n" || !strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name) || strings.Contains(errOut, web.Password) {
+			if code != 0 ||
+				out != text+"\n" ||
+				!strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name) ||
+				strings.Contains(errOut, web.Password) {
 				t.Errorf("--for %s%s: exit %d\n%swant\n%s\n%s", d, flags, code, out, text, errOut)
 			}
 		}
@@ -147,21 +192,50 @@ func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
 		code       int
 		before     func()
 	}{
-		{args: "connection-string demo --for perl", code: 2, says: `--for: expected one of dotnet, jdbc, odbc, go, python, sqlcmd, got "perl"`},
+		{
+			args: "connection-string demo --for perl",
+			code: 2,
+			says: `--for: expected one of dotnet, jdbc, odbc, go, python, sqlcmd, got "perl"`,
+		},
 		{args: "connection-string demo --login sa", code: 3, says: "demo has no declared login sa"},
-		{args: "connection-string demo --external", code: 4, says: "its type is ClusterIP\nhint:  set its serviceType to LoadBalancer, or open a local port: kubectl mssql port-forward demo"},
-		{args: "connection-string demo", code: 1, says: "cannot log in to demo-0 with the connection Secret web-connection", before: secret("password", "d3Jvbmc=")},
-		{args: "connection-string demo", code: 4, says: "the connection Secret web-connection has no certificate in ca.crt", before: secret("ca.crt", "")},
-		{args: "connection-string demo", code: 4, says: "login " + web.Name + " has no connection Secret other: the operator has not created it yet", before: func() {
-			a.Change("sqlserverlogins", "data", "web", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedField(u.Object, "other", "spec", "connection", "secretName")
-			})
-		}},
-		{args: "connection-string demo", code: 2, says: "demo has 2 logins: choose one with --login", before: func() {
-			l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "app"}}
-			l.Spec.ServerRef.Name = "demo"
-			a.Add(t, l)
-		}},
+		{
+			args: "connection-string demo --external",
+			code: 4,
+			says: "its type is ClusterIP\nhint:  set its serviceType to LoadBalancer, or open a local port: " +
+				"kubectl mssql port-forward demo",
+		},
+		{
+			args:   "connection-string demo",
+			code:   1,
+			says:   "cannot log in to demo-0 with the connection Secret web-connection",
+			before: secret("password", "d3Jvbmc="),
+		},
+		{
+			args:   "connection-string demo",
+			code:   4,
+			says:   "the connection Secret web-connection has no certificate in ca.crt",
+			before: secret("ca.crt", ""),
+		},
+		{
+			args: "connection-string demo",
+			code: 4,
+			says: "login " + web.Name + " has no connection Secret other: the operator has not created it yet",
+			before: func() {
+				a.Change("sqlserverlogins", "data", "web", func(u *unstructured.Unstructured) {
+					_ = unstructured.SetNestedField(u.Object, "other", "spec", "connection", "secretName")
+				})
+			},
+		},
+		{
+			args: "connection-string demo",
+			code: 2,
+			says: "demo has 2 logins: choose one with --login",
+			before: func() {
+				l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "app"}}
+				l.Spec.ServerRef.Name = "demo"
+				a.Add(t, l)
+			},
+		},
 	} {
 		if c.before != nil {
 			c.before()
@@ -173,8 +247,8 @@ func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// TestPortForward_FollowsThePrimary: a session ends when its server is no longer the primary, and the next one at the same
-// port is on the new primary.
+// TestPortForward_FollowsThePrimary: a session ends when its server is no longer the primary, and the next one at the
+// same port is on the new primary.
 func TestPortForward_FollowsThePrimary(t *testing.T) {
 	t.Parallel()
 	a, servers := group(t)
@@ -185,7 +259,14 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan int, 1)
 	go func() {
-		ended <- int(cli.Execute(ctx, root, s, []string{"port-forward", "demo", "--for", "go", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "data")}))
+		ended <- int(cli.Execute(ctx, root, s, []string{
+			"port-forward",
+			"demo",
+			"--for",
+			"go",
+			"--kubeconfig",
+			a.Kubeconfig(t, t.TempDir(), "data"),
+		}))
 	}()
 	await := func(what string, b *clitest.Buffer, pattern string) []string {
 		t.Helper()
@@ -197,7 +278,8 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 		t.Fatalf("%s: no %s in\n%s%s", what, pattern, out.String(), errOut.String())
 		return nil
 	}
-	address := await("the string", &out, `@(127\.0\.0\.1:\d+)\?database=.*&certificate=\.%2Fca\.pem&hostnameincertificate=demo-rw\.data\.svc\n$`)[1]
+	address := await("the string", &out,
+		`@(127\.0\.0\.1:\d+)\?database=.*&certificate=\.%2Fca\.pem&hostnameincertificate=demo-rw\.data\.svc\n$`)[1]
 	login := func() mssql.Conn {
 		t.Helper()
 		ca, err := os.ReadFile(filepath.Join(servers[0].Dir, connstr.FileCA))
@@ -207,8 +289,10 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 		roots := x509.NewCertPool()
 		roots.AppendCertsFromPEM(ca)
 		c, err := (&mssql.Dialer{Net: &net.Dialer{}}).Dial(ctx, address, mssql.Login{
-			User: web.Name, Database: web.Database, Password: func(context.Context) (string, error) { return web.Password, nil },
-			TLS: &tls.Config{RootCAs: roots, ServerName: applications.Host, MinVersion: tls.VersionTLS12},
+			User:     web.Name,
+			Database: web.Database,
+			Password: func(context.Context) (string, error) { return web.Password, nil },
+			TLS:      &tls.Config{RootCAs: roots, ServerName: applications.Host, MinVersion: tls.VersionTLS12},
 		})
 		if err != nil {
 			t.Fatalf("%v\n%s", err, errOut.String())
@@ -227,8 +311,11 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 	if server := on(first); server != "demo-0" {
 		t.Errorf("the first session is on %v", server)
 	}
-	for i, role := range []string{v1alpha1.RoleSecondary, v1alpha1.RolePrimary} { // the old label goes before the new one comes
-		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) { u.SetLabels(map[string]string{v1alpha1.LabelRole: role}) })
+	// the old label goes before the new one comes
+	for i, role := range []string{v1alpha1.RoleSecondary, v1alpha1.RolePrimary} {
+		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) {
+			u.SetLabels(map[string]string{v1alpha1.LabelRole: role})
+		})
 	}
 	await("the end of the session", &errOut, "closed the connections to demo-0")
 	if _, err := first.Query(ctx, "SELECT 1 AS one"); err == nil {

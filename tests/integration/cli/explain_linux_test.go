@@ -13,7 +13,11 @@ func TestSQL_PointsToTheExplanationOfAnError(t *testing.T) {
 		env, args []string
 		hint      string
 	}{
-		{env: nil, args: []string{"-Q", "CREATE DATABASE a\nGO\nUSE a\nGO\nDROP DATABASE a"}, hint: " explain Msg 3702\n"},
+		{
+			env:  nil,
+			args: []string{"-Q", "CREATE DATABASE a\nGO\nUSE a\nGO\nDROP DATABASE a"},
+			hint: " explain Msg 3702\n",
+		},
 		{env: []string{"MSSQL_PASSWORD=wrong"}, args: []string{"-Q", "SELECT 1"}, hint: " explain Msg 18456\n"},
 		{env: nil, args: []string{"-Q", "SELECT * FROM nothere"}, hint: ""},
 	} {

@@ -62,43 +62,60 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 		name string
 		env  func(dir string) []string // where the module comes from
 	}{
-		{name: "a module proxy", env: func(dir string) []string {
-			at := filepath.Join(dir, "proxy", filepath.FromSlash(module), "@v")
-			if err := os.MkdirAll(at, 0o755); err != nil {
-				t.Fatal(err)
-			}
-			run(root, "git", nil, "archive", "--format=zip", "--prefix="+module+"@v"+release+"/", "-o", filepath.Join(at, "v"+release+".zip"), "HEAD")
-			for name, text := range map[string]string{
-				"v" + release + ".mod":  run(root, "git", nil, "show", "HEAD:go.mod"),
-				"v" + release + ".info": `{"Version":"v` + release + `"}`,
-				"list":                  "v" + release + "\n",
-			} {
-				if err := os.WriteFile(filepath.Join(at, name), []byte(text), 0o600); err != nil {
+		{
+			name: "a module proxy",
+			env: func(dir string) []string {
+				at := filepath.Join(dir, "proxy", filepath.FromSlash(module), "@v")
+				if err := os.MkdirAll(at, 0o755); err != nil {
 					t.Fatal(err)
 				}
-			}
-			return []string{"GOPROXY=" + url(filepath.Join(dir, "proxy")) + "," + others, "GONOPROXY=none"}
-		}},
-		{name: "the repository", env: func(dir string) []string {
-			repository := filepath.Join(dir, "repository.git")
-			config := filepath.Join(dir, "gitconfig")
-			run(root, "git", nil, "clone", "--quiet", "--bare", "--shared", root, repository)
-			run(repository, "git", nil, "update-ref", "refs/tags/v"+release, strings.TrimSpace(run(root, "git", nil, "rev-parse", "HEAD")))
-			run(dir, "git", nil, "config", "--file", config, "url."+url(repository)+".insteadOf", "https://"+module)
-			// Git may use files only: nothing is asked outside this machine.
-			return []string{"GOPROXY=" + others, "GONOPROXY=" + module, "GIT_CONFIG_GLOBAL=" + config, "GIT_ALLOW_PROTOCOL=file"}
-		}},
+				run(root, "git", nil, "archive", "--format=zip", "--prefix="+module+"@v"+release+"/", "-o",
+					filepath.Join(at, "v"+release+".zip"), "HEAD")
+				for name, text := range map[string]string{
+					"v" + release + ".mod":  run(root, "git", nil, "show", "HEAD:go.mod"),
+					"v" + release + ".info": `{"Version":"v` + release + `"}`,
+					"list":                  "v" + release + "\n",
+				} {
+					if err := os.WriteFile(filepath.Join(at, name), []byte(text), 0o600); err != nil {
+						t.Fatal(err)
+					}
+				}
+				return []string{"GOPROXY=" + url(filepath.Join(dir, "proxy")) + "," + others, "GONOPROXY=none"}
+			},
+		},
+		{
+			name: "the repository",
+			env: func(dir string) []string {
+				repository := filepath.Join(dir, "repository.git")
+				config := filepath.Join(dir, "gitconfig")
+				run(root, "git", nil, "clone", "--quiet", "--bare", "--shared", root, repository)
+				run(repository, "git", nil, "update-ref", "refs/tags/v"+release,
+					strings.TrimSpace(run(root, "git", nil, "rev-parse", "HEAD")))
+				run(dir, "git", nil, "config", "--file", config, "url."+url(repository)+".insteadOf", "https://"+module)
+				// Git may use files only: nothing is asked outside this machine.
+				return []string{
+					"GOPROXY=" + others,
+					"GONOPROXY=" + module,
+					"GIT_CONFIG_GLOBAL=" + config,
+					"GIT_ALLOW_PROTOCOL=file",
+				}
+			},
+		},
 	} {
 		dir := t.TempDir()
 		own := filepath.Join(dir, "cache")
 		linked(t, cache, own, "cache", "download", "github.com")
-		run(dir, "go", append(from.env(dir), "GOSUMDB=off", "GOWORK=off", "GOTOOLCHAIN=local", "GOFLAGS=-mod=mod -modcacherw", "GOMODCACHE="+own,
-			"GOBIN="+filepath.Join(dir, "bin"), "CGO_ENABLED=0"), "install", "-trimpath", "-ldflags=-s -w", module+"/cmd/kubectl-mssql@v"+release)
+		run(dir, "go",
+			append(from.env(dir), "GOSUMDB=off", "GOWORK=off", "GOTOOLCHAIN=local", "GOFLAGS=-mod=mod -modcacherw",
+				"GOMODCACHE="+own,
+				"GOBIN="+filepath.Join(dir, "bin"), "CGO_ENABLED=0"), "install", "-trimpath", "-ldflags=-s -w",
+			module+"/cmd/kubectl-mssql@v"+release)
 
 		a := clitest.Start(t)
 		a.React(func(verb string, u *unstructured.Unstructured) {
 			if u.GetKind() == "SQLServerAvailabilityGroup" && verb == "create" {
-				_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhaseHealthy), "status", "phase") // a map of JSON can be set
+				// a map of JSON can be set
+				_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhaseHealthy), "status", "phase")
 			}
 		})
 		env := []string{"HOME=" + dir, "KUBECONFIG=" + a.Kubeconfig(t, dir, "default")}
@@ -108,7 +125,9 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 			{args: "create ag demo --accept-eula", want: "demo"},
 			{args: "status demo", want: "demo"},
 		} {
-			if got := run(dir, filepath.Join(dir, "bin", "kubectl-mssql"), env, strings.Fields(c.args)...); !strings.Contains(got, c.want) {
+			if got := run(
+				dir, filepath.Join(dir, "bin", "kubectl-mssql"), env, strings.Fields(c.args)...,
+			); !strings.Contains(got, c.want) {
 				t.Errorf("installed from %s: %s does not name %s:\n%s", from.name, c.args, c.want, got)
 			}
 		}

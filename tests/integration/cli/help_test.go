@@ -25,7 +25,9 @@ var flagInText = regexp.MustCompile(`(?:([a-z]+) |^|[^-\w])--([a-z][a-z-]*[a-z])
 func TestHelp_NamesOnlyFlagsThatExist(t *testing.T) {
 	t.Parallel()
 	root, _, _, _ := newRoot()
-	root.AddCommand(instance.NewCommand(genericiooptions.IOStreams{}), controller.NewCommand(genericiooptions.IOStreams{}, nil))
+	root.AddCommand(
+		instance.NewCommand(genericiooptions.IOStreams{}), controller.NewCommand(genericiooptions.IOStreams{}, nil),
+	)
 	seen := 0
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {
@@ -34,7 +36,10 @@ func TestHelp_NamesOnlyFlagsThatExist(t *testing.T) {
 			if hasFlag(cmd, m[2]) {
 				continue
 			}
-			if other, _, err := root.Find([]string{m[1]}); m[1] == "" || err != nil || other == root || !hasFlag(other, m[2]) {
+			if other, _, err := root.Find([]string{m[1]}); m[1] == "" ||
+				err != nil ||
+				other == root ||
+				!hasFlag(other, m[2]) {
 				t.Errorf("the help of %q names --%s, which does not exist", cmd.CommandPath(), m[2])
 			}
 		}
@@ -132,7 +137,9 @@ func TestHelp_OfAVerbShowsEachOwnFlagOnceAndPointsToTheOthers(t *testing.T) {
 		if strings.HasPrefix(path, "completion") {
 			continue // it works without a cluster, and has none of the shared flags
 		}
-		if lines := strings.Split(strings.TrimSpace(text), "\n"); !strings.Contains(lines[len(lines)-1], `"kubectl mssql options"`) {
+		if lines := strings.Split(strings.TrimSpace(text), "\n"); !strings.Contains(
+			lines[len(lines)-1], `"kubectl mssql options"`,
+		) {
 			t.Errorf("%s: the last line is %q", path, lines[len(lines)-1])
 		}
 		shared.VisitAll(func(f *pflag.Flag) {
@@ -153,14 +160,19 @@ func TestHelp_HasSummaryExamplesDescriptionAndFlagsInThisOrder(t *testing.T) {
 			continue
 		}
 		rest = oneLine(rest)
-		for _, part := range []string{oneLine(strings.TrimPrefix(cmd.Long, cmd.Short+".")), "Usage: " + cmd.CommandPath(), "-h, --help"} {
+		for _, part := range []string{
+			oneLine(strings.TrimPrefix(cmd.Long, cmd.Short+".")),
+			"Usage: " + cmd.CommandPath(),
+			"-h, --help",
+		} {
 			if _, rest, ok = strings.Cut(rest, part); !ok {
 				t.Errorf("%q lacks %q, or has it too early", path, part)
 				break
 			}
 		}
 		for _, c := range cmd.Commands() {
-			if strings.Contains(oneLine(text), " "+c.Name()+" "+c.Short) != c.IsAvailableCommand() && c.Name() != "help" {
+			if strings.Contains(oneLine(text), " "+c.Name()+" "+c.Short) != c.IsAvailableCommand() &&
+				c.Name() != "help" {
 				t.Errorf("%q must list %s: %t", path, c.Name(), c.IsAvailableCommand())
 			}
 		}
@@ -177,7 +189,8 @@ func TestHelp_FitsTheTerminal(t *testing.T) {
 		for _, line := range lines {
 			for l := range strings.SplitSeq(helpAt(t, terminal, line), "\n") {
 				// A narrow terminal wraps what must not be broken: one word, or one flag of an example.
-				whole := terminal == 80 && (len(strings.Fields(l)) == 1 || (strings.HasPrefix(l, "    -") && strings.Count(l, " -") == 1))
+				whole := terminal == 80 &&
+					(len(strings.Fields(l)) == 1 || (strings.HasPrefix(l, "    -") && strings.Count(l, " -") == 1))
 				if utf8.RuneCountInString(l) > most && !whole {
 					t.Errorf("%s on %d columns: %q", line, terminal, l)
 				}
@@ -195,13 +208,15 @@ func TestHelp_ShowsPermissionsOnlyOnRequest(t *testing.T) {
 		permissions := oneLine(helpAt(t, 0, request))
 		need, _ := rights.Of(cmd)
 		if strings.Contains(text, `"kubectl mssql `+request+`"`) != (len(need.Rules) > 0) {
-			t.Errorf("%s needs %d permissions; its help must name the request only if there are any", path, len(need.Rules))
+			t.Errorf("%s needs %d permissions; its help must name the request only if there are any",
+				path, len(need.Rules))
 		}
 		if len(need.Rules) == 0 && !strings.Contains(permissions, need.None) {
 			t.Errorf("%s: %s", request, permissions)
 		}
 		for _, r := range need.Rules {
-			if rule := strings.Join(r.Verbs, ",") + " " + r.Name(); !strings.Contains(permissions, rule) || !strings.Contains(permissions, r.Why) {
+			if rule := strings.Join(r.Verbs, ",") + " " + r.Name(); !strings.Contains(permissions, rule) ||
+				!strings.Contains(permissions, r.Why) {
 				t.Errorf("%s lacks %s", request, rule)
 			}
 			if strings.Contains(text, r.String()) {
@@ -209,7 +224,8 @@ func TestHelp_ShowsPermissionsOnlyOnRequest(t *testing.T) {
 			}
 		}
 	}
-	if text := helpAt(t, 0, "help fence --permissions"); strings.Count(text, "Permissions of kubectl mssql fence ") != 3 {
+	if text := helpAt(t, 0, "help fence --permissions"); strings.Count(text,
+		"Permissions of kubectl mssql fence ") != 3 {
 		t.Errorf("want the permissions of list, off and on:\n%s", text)
 	}
 }
@@ -218,7 +234,8 @@ func TestHelp_RefusesAnUnknownVerb(t *testing.T) {
 	t.Parallel()
 	for _, verb := range []string{"instal", "fence of", "instal --permissions"} {
 		root, s, out, errOut := newRoot()
-		if code := cli.Execute(t.Context(), root, s, strings.Fields("help "+verb)); code != exit.Usage || out.Len() > 0 {
+		if code := cli.Execute(t.Context(), root, s, strings.Fields("help "+verb)); code != exit.Usage ||
+			out.Len() > 0 {
 			t.Errorf("%s: exit %d, %s%s", verb, code, out, errOut)
 		}
 	}
@@ -227,7 +244,8 @@ func TestHelp_RefusesAnUnknownVerb(t *testing.T) {
 func TestDryRun_SaysWhereItTakesNoValue(t *testing.T) {
 	t.Parallel()
 	root, s, _, errOut := newRoot()
-	if code := cli.Execute(t.Context(), root, s, []string{"uninstall", "--dry-run=client"}); code != exit.Usage || !strings.Contains(errOut.String(), "takes no value") {
+	if code := cli.Execute(t.Context(), root, s, []string{"uninstall", "--dry-run=client"}); code != exit.Usage ||
+		!strings.Contains(errOut.String(), "takes no value") {
 		t.Errorf("exit %d, %s", code, errOut)
 	}
 }

@@ -28,7 +28,8 @@ func TestK9s_EveryPluginCallsAVerbWithItsFlags(t *testing.T) {
 	keys := map[string]string{}
 	for name, p := range file.Plugins {
 		if other := keys[p.ShortCut]; other != "" || p.ShortCut == "" || p.Description == "" || len(p.Scopes) == 0 {
-			t.Errorf("%s: shortcut %q (also of %q), description %q, scopes %v", name, p.ShortCut, other, p.Description, p.Scopes)
+			t.Errorf("%s: shortcut %q (also of %q), description %q, scopes %v",
+				name, p.ShortCut, other, p.Description, p.Scopes)
 		}
 		keys[p.ShortCut] = name
 		line := strings.Join(append([]string{p.Command}, p.Args...), " ")

@@ -37,7 +37,9 @@ func TestMain(m *testing.M) {
 // run builds the program for the tests.
 func run(m *testing.M) (int, error) {
 	// Verbs that run in this process must not find the user's keys of a backup store.
-	for _, name := range []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken, backup.KeySASToken} {
+	for _, name := range []string{
+		backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken, backup.KeySASToken,
+	} {
 		if err := os.Unsetenv(name); err != nil {
 			return 0, err
 		}

@@ -63,13 +63,19 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 		verb string
 		want []string
 	}{
-		{args: []string{"fence", "on", "demo", "demo-1", "--dry-run"}, verb: "fence off", want: []string{"fence", "off", "demo", "demo-1"}},
+		{
+			args: []string{"fence", "on", "demo", "demo-1", "--dry-run"},
+			verb: "fence off",
+			want: []string{"fence", "off", "demo", "demo-1"},
+		},
 		{args: []string{"status", "other"}, verb: "list", want: []string{"list"}},
 		{args: []string{"scale", "demo", "--replicas", "1"}, verb: "version", want: []string{"version"}},
 	} {
 		_, out, errOut := connect(t, a, append(c.args, "-n", "data", "--context", "test")...)
 		got := there(t, pasted(t, out+errOut, c.verb))
-		if want := append(c.want, "-n", "data", "--context", "test"); !slices.Equal(got[:min(len(got), len(want))], want) {
+		if want := append(
+			c.want, "-n", "data", "--context", "test",
+		); !slices.Equal(got[:min(len(got), len(want))], want) {
 			t.Errorf("%q prints %q, want %q", c.args, got, want)
 		}
 	}
@@ -93,14 +99,24 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: name, Reason: v1alpha1.ReasonOnPrimaryOnly}}
-	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOnPrimaryOnly, Message: "it is on demo-0 only"}}
+	g.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionDatabasesJoined,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonOnPrimaryOnly,
+		Message: "it is on demo-0 only",
+	}}
 	a.Add(t, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
 	a.React(func(_ string, u *unstructured.Unstructured) { // the operator does everything at once
 		if kind := u.GetKind(); kind != "SQLServerLogin" && kind != "SQLServerDatabase" {
 			return
 		}
 		status := map[string]any{"conditions": []any{map[string]any{
-			"type": "Ready", "status": "True", "reason": "AsExpected", "message": "it is there", "observedGeneration": max(1, u.GetGeneration()), "lastTransitionTime": "2026-01-01T00:00:00Z",
+			"type":               "Ready",
+			"status":             "True",
+			"reason":             "AsExpected",
+			"message":            "it is there",
+			"observedGeneration": max(1, u.GetGeneration()),
+			"lastTransitionTime": "2026-01-01T00:00:00Z",
 		}}}
 		if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil {
 			status["lastRequest"] = map[string]any{"id": q.ID, "result": v1alpha1.RequestDone}
@@ -118,7 +134,9 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 
 	_, errOut := run(3, "connection-string", server, "--login", name, "-n", "data")
 	add := there(t, pasted(t, errOut, "login add"))
-	if want := []string{"login", "add", server, name, "-n", "data", "--database", "DATABASE", "--role", "ROLE"}; !slices.Equal(add, want) {
+	if want := []string{
+		"login", "add", server, name, "-n", "data", "--database", "DATABASE", "--role", "ROLE",
+	}; !slices.Equal(add, want) {
 		t.Fatalf("pasted: %q, want %q", add, want)
 	}
 	add[slices.Index(add, "DATABASE")] = name

@@ -18,13 +18,21 @@ func operator(ts *testscript.TestScript, a *clitest.API, how, message string) {
 	switch how {
 	case "healthy":
 		a.React(func(verb string, u *unstructured.Unstructured) {
-			phase := map[string]v1alpha1.Phase{"SQLServerAvailabilityGroup": v1alpha1.PhaseHealthy, "SQLServerInstance": v1alpha1.PhaseRunning}[u.GetKind()]
+			phase := map[string]v1alpha1.Phase{
+				"SQLServerAvailabilityGroup": v1alpha1.PhaseHealthy,
+				"SQLServerInstance":          v1alpha1.PhaseRunning,
+			}[u.GetKind()]
 			if phase != "" && verb == "create" {
 				_ = unstructured.SetNestedField(u.Object, string(phase), "status", "phase") // a map of JSON can be set
 			}
 		})
 	case "done", "refused", "failed", "running":
-		result := map[string]string{"done": v1alpha1.RequestDone, "refused": v1alpha1.RequestRefused, "failed": v1alpha1.RequestFailed, "running": v1alpha1.RequestRunning}[how]
+		result := map[string]string{
+			"done":    v1alpha1.RequestDone,
+			"refused": v1alpha1.RequestRefused,
+			"failed":  v1alpha1.RequestFailed,
+			"running": v1alpha1.RequestRunning,
+		}[how]
 		a.React(func(_ string, u *unstructured.Unstructured) { answerRequest(u, result, message) })
 	default:
 		ts.Fatalf("unknown: api operator %s", how)
@@ -40,7 +48,13 @@ func answerRequest(u *unstructured.Unstructured, result, message string) {
 	if err != nil || req == nil {
 		return
 	}
-	last := map[string]any{"id": req.ID, "kind": string(req.Kind), "target": req.Target, "result": result, "message": message}
+	last := map[string]any{
+		"id":      req.ID,
+		"kind":    string(req.Kind),
+		"target":  req.Target,
+		"result":  result,
+		"message": message,
+	}
 	_ = unstructured.SetNestedMap(u.Object, last, "status", "lastRequest") // a map of JSON can be set
 	if result == v1alpha1.RequestDone && req.Target != "" {
 		_ = unstructured.SetNestedField(u.Object, req.Target, "status", "primaryReplica")

@@ -15,7 +15,9 @@ func TestPowerShell_TheScriptRegistersForThePluginAndIsWhole(t *testing.T) {
 		if code != exit.OK || errOut != "" || len(a.Requests()) > 0 {
 			t.Fatalf("exit %d, %s, asked %v", code, errOut, a.Requests())
 		}
-		for _, want := range []string{"Register-ArgumentCompleter -CommandName 'kubectl-mssql'", "param(", "$WordToComplete", "__complete"} {
+		for _, want := range []string{
+			"Register-ArgumentCompleter -CommandName 'kubectl-mssql'", "param(", "$WordToComplete", "__complete",
+		} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%q is not in the script", want)
 			}

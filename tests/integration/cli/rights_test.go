@@ -78,7 +78,8 @@ func TestRights_HaveReasonsAndVerbsOfTheAPI(t *testing.T) {
 					t.Errorf("%s: %q is no verb", path, v)
 				}
 			}
-			if r.Resource == "pods/exec" && (path != "database import" || r.At != rights.Install) { // no ready-made role has it
+			// no ready-made role has it
+			if r.Resource == "pods/exec" && (path != "database import" || r.At != rights.Install) {
 				t.Errorf("%s asks for pods/exec", path)
 			}
 		}

@@ -251,7 +251,9 @@ func lookPath(ts *testscript.TestScript, name string) (string, error) {
 
 func environment(ts *testscript.TestScript) []string {
 	var env []string
-	for _, name := range []string{"HOME", "TZ", "KUBECONFIG", "PATH", "LANG", "LC_ALL", "TERM", "NO_COLOR", "TMPDIR", "WORK", "MSSQL_PASSWORD"} {
+	for _, name := range []string{
+		"HOME", "TZ", "KUBECONFIG", "PATH", "LANG", "LC_ALL", "TERM", "NO_COLOR", "TMPDIR", "WORK", "MSSQL_PASSWORD",
+	} {
 		if v := ts.Getenv(name); v != "" {
 			env = append(env, name+"="+v)
 		}

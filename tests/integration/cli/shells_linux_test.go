@@ -23,16 +23,23 @@ const prompt = "READY> "
 func shells() map[string]shell {
 	return map[string]shell{
 		"bash": {
-			start: "PS1='" + prompt + "'\n. /usr/share/bash-completion/bash_completion\nsource <(kubectl-mssql completion bash)\n",
-			file:  "rc", args: []string{"--noprofile", "--rcfile", "rc", "-i"}, needs: "/usr/share/bash-completion/bash_completion",
+			start: "PS1='" + prompt +
+				"'\n. /usr/share/bash-completion/bash_completion\nsource <(kubectl-mssql completion bash)\n",
+			file:  "rc",
+			args:  []string{"--noprofile", "--rcfile", "rc", "-i"},
+			needs: "/usr/share/bash-completion/bash_completion",
 		},
 		"zsh": {
-			start: "PS1='" + prompt + "'\nautoload -U compinit\ncompinit -u -D\nsource <(kubectl-mssql completion zsh)\n",
-			file:  ".zshrc", args: []string{"-d", "-i"},
+			start: "PS1='" + prompt +
+				"'\nautoload -U compinit\ncompinit -u -D\nsource <(kubectl-mssql completion zsh)\n",
+			file: ".zshrc",
+			args: []string{"-d", "-i"},
 		},
 		"fish": {
-			start: "function fish_prompt; echo -n '" + prompt + "'; end\nset fish_greeting\nkubectl-mssql completion fish | source\n",
-			file:  "start.fish", args: []string{"--no-config", "-i", "--init-command", "source start.fish"},
+			start: "function fish_prompt; echo -n '" + prompt +
+				"'; end\nset fish_greeting\nkubectl-mssql completion fish | source\n",
+			file: "start.fish",
+			args: []string{"--no-config", "-i", "--init-command", "source start.fish"},
 		},
 	}
 }
@@ -65,7 +72,11 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 				t.Fatal(err)
 			}
 			env := []string{
-				"HOME=" + home, "ZDOTDIR=" + home, "TERM=xterm", "LANG=C.UTF-8", "KUBECONFIG=" + a.Kubeconfig(t, home, "default"),
+				"HOME=" + home,
+				"ZDOTDIR=" + home,
+				"TERM=xterm",
+				"LANG=C.UTF-8",
+				"KUBECONFIG=" + a.Kubeconfig(t, home, "default"),
 				"PATH=" + filepath.Dir(binary) + string(os.PathListSeparator) + os.Getenv("PATH"),
 			}
 			term, err := startTerminal(t.Context(), 160, home, env, path, sh.args...)
@@ -80,7 +91,11 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, line := range []struct{ tab, rest, want string }{
-				{tab: "kubectl-mssql stat\tde\t", rest: "-o name\r", want: "sqlserveravailabilitygroup.kubectl-mssql.io/demo"},
+				{
+					tab:  "kubectl-mssql stat\tde\t",
+					rest: "-o name\r",
+					want: "sqlserveravailabilitygroup.kubectl-mssql.io/demo",
+				},
 				{tab: "kubectl-mssql logs demo de\t", rest: "1 --no-operator\r", want: "the log of one"},
 			} {
 				from := len(term.text())
@@ -88,7 +103,9 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 				if err := term.send(line.tab); err != nil {
 					t.Fatal(err)
 				}
-				if !a.Await(patience, func(r clitest.Request) bool { return r.Resource == "sqlserveravailabilitygroups" }) {
+				if !a.Await(patience, func(r clitest.Request) bool {
+					return r.Resource == "sqlserveravailabilitygroups"
+				}) {
 					t.Fatalf("Tab after %q asked the cluster nothing; shown: %q", line.tab, term.text())
 				}
 				if err := term.send(line.rest); err != nil {

@@ -47,12 +47,17 @@ func TestSQL_ALargeScriptNeedsLittleMemoryAndIsNoSlowerThanSqlcmd(t *testing.T) 
 		if got := server.rows.Swap(0); got != rows {
 			t.Errorf("%s sent %d of %d rows", name, got, rows)
 		}
-		t.Logf("%-16s %d MB: %4d MiB, %5.1f s of processor, %5.1f s", name, megabytes, c.mebibytes, c.processor.Seconds(), c.wall.Seconds())
+		t.Logf("%-16s %d MB: %4d MiB, %5.1f s of processor, %5.1f s",
+			name, megabytes, c.mebibytes, c.processor.Seconds(), c.wall.Seconds())
 		return c
 	}
 	theirs := measure("sqlcmd", "", sqlcmd, append(sqlcmdTo(port), "-i", path)...)
-	for _, ours := range []scriptCost{measure("sql -i", "", binary, "sql", "demo", "-i", path), measure("sql < FILE", path, binary, "sql", "demo")} {
-		t.Logf("ratio to sqlcmd: %.2f of its time, %.2f of its processor time", ours.wall.Seconds()/theirs.wall.Seconds(), ours.processor.Seconds()/theirs.processor.Seconds())
+	for _, ours := range []scriptCost{
+		measure("sql -i", "", binary, "sql", "demo", "-i", path),
+		measure("sql < FILE", path, binary, "sql", "demo"),
+	} {
+		t.Logf("ratio to sqlcmd: %.2f of its time, %.2f of its processor time",
+			ours.wall.Seconds()/theirs.wall.Seconds(), ours.processor.Seconds()/theirs.processor.Seconds())
 		if ours.mebibytes >= 100 || ours.wall > theirs.wall {
 			t.Error("expected less than 100 MiB, and no more time than sqlcmd")
 		}
@@ -68,7 +73,9 @@ func writeInserts(t *testing.T, path string, size int) (rows int64) {
 	}
 	w := bufio.NewWriter(f)
 	for size > 0 {
-		n, _ := fmt.Fprintf(w, "INSERT [dbo].[orders] ([id], [customer], [note], [price]) VALUES (%d, N'Müller %d', N'it''s a note of ordinary length', 19.90)\n", rows, rows%977)
+		n, _ := fmt.Fprintf(w,
+			"INSERT [dbo].[orders] ([id], [customer], [note], [price]) VALUES (%d, N'Müller %d', "+
+				"N'it''s a note of ordinary length', 19.90)\n", rows, rows%977)
 		size = size - n
 		rows = rows + 1
 		if rows%1000 == 0 {
@@ -128,7 +135,11 @@ func (s *countingServer) start(t *testing.T) (port int) {
 	}
 	done := make(chan error)
 	go func() {
-		done <- tds.NewServer(s, tds.Config{Certificate: cert, ForceEncryption: true, Version: [4]byte{16}}).Serve(t.Context(), l)
+		done <- tds.NewServer(s, tds.Config{
+			Certificate:     cert,
+			ForceEncryption: true,
+			Version:         [4]byte{16},
+		}).Serve(t.Context(), l)
 	}()
 	t.Cleanup(func() { <-done })
 	return l.Addr().(*net.TCPAddr).Port

@@ -31,12 +31,20 @@ func behindPod(t *testing.T, port int) []string {
 		t.Fatal(err)
 	}
 	password := base64.StdEncoding.EncodeToString([]byte(simserver.SAPassword))
-	if err := a.AddYAML(strings.Replace(string(text), "SA_PASSWORD: UGFzc3cwcmQh", "SA_PASSWORD: "+password, 1)); err != nil {
+	if err := a.AddYAML(strings.Replace(
+		string(text), "SA_PASSWORD: UGFzc3cwcmQh", "SA_PASSWORD: "+password, 1,
+	)); err != nil {
 		t.Fatal(err)
 	}
 	a.Forward("demo-0", fmt.Sprintf("127.0.0.1:%d", port))
 	home := t.TempDir()
-	return []string{"HOME=" + home, "KUBECONFIG=" + a.Kubeconfig(t, home, "default"), "PATH=" + os.Getenv("PATH"), "TERM=xterm", "LANG=C.UTF-8"}
+	return []string{
+		"HOME=" + home,
+		"KUBECONFIG=" + a.Kubeconfig(t, home, "default"),
+		"PATH=" + os.Getenv("PATH"),
+		"TERM=xterm",
+		"LANG=C.UTF-8",
+	}
 }
 
 func runSQL(t *testing.T, env []string, args ...string) (code int, out, errOut string) {
@@ -55,7 +63,8 @@ func runSQL(t *testing.T, env []string, args ...string) (code int, out, errOut s
 func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 	t.Parallel()
 	env := sqlServer(t)
-	const query = "PRINT N'hello'; SELECT CAST(1.50 AS decimal(10,2)) AS price, CAST('2026-08-22' AS date) AS d, 0x0AFF AS b, NULL AS n, N'NULL' AS t; SELECT 2 AS two"
+	const query = "PRINT N'hello'; SELECT CAST(1.50 AS decimal(10,2)) AS price, CAST('2026-08-22' AS date) AS d, " +
+		"0x0AFF AS b, NULL AS n, N'NULL' AS t; SELECT 2 AS two"
 	code, out, errOut := runSQL(t, env, "-Q", query)
 	for _, want := range []string{"hello", "1.50", "2026-08-22", "0x0AFF", "(1 row)", "two"} {
 		if !strings.Contains(out, want) {
@@ -73,7 +82,10 @@ func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &doc); err != nil || code != 0 {
 		t.Fatalf("exit %d, %v\n%s\n%s", code, err, out, errOut)
 	}
-	if len(doc.Results) != 2 || doc.Results[0].Rows[0]["price"] != 1.5 || doc.Results[0].Rows[0]["n"] != nil || doc.Results[0].Rows[0]["d"] != "2026-08-22" {
+	if len(doc.Results) != 2 ||
+		doc.Results[0].Rows[0]["price"] != 1.5 ||
+		doc.Results[0].Rows[0]["n"] != nil ||
+		doc.Results[0].Rows[0]["d"] != "2026-08-22" {
 		t.Errorf("%+v", doc)
 	}
 	if !strings.Contains(errOut, "hello") {
@@ -87,17 +99,23 @@ func TestSQL_TakesEveryName(t *testing.T) {
 	const password = ` !"#$%&'()*+,-./:;<=>?@[\]^_{|}~Aa1` + "`ä"
 	for name := range oddNames() {
 		login := tsql.Ident(name)
-		if code, _, errOut := runSQL(t, env, "-Q", "CREATE DATABASE "+login+"; CREATE LOGIN "+login+" WITH PASSWORD = "+tsql.Literal(password)+", CHECK_POLICY = OFF"); code != 0 {
+		if code, _, errOut := runSQL(t, env, "-Q",
+			"CREATE DATABASE "+login+"; CREATE LOGIN "+login+" WITH PASSWORD = "+tsql.Literal(password)+
+				", CHECK_POLICY = OFF"); code != 0 {
 			t.Fatalf("%s: %s", name, errOut)
 		}
 		if code, _, errOut := runSQL(t, env, "-d", name, "-Q", "CREATE USER "+login+" FOR LOGIN "+login); code != 0 {
 			t.Fatalf("%s: %s", name, errOut)
 		}
-		code, out, errOut := runSQL(t, append(env, "MSSQL_PASSWORD="+password), "--login", name, "-d", name, "-o", "json", "-Q", "SELECT DB_NAME() AS db, SUSER_SNAME() AS login")
+		code, out, errOut := runSQL(t, append(env, "MSSQL_PASSWORD="+password), "--login", name, "-d", name, "-o",
+			"json", "-Q", "SELECT DB_NAME() AS db, SUSER_SNAME() AS login")
 		var doc struct {
 			Results []struct{ Rows []struct{ DB, Login string } }
 		}
-		if err := json.Unmarshal([]byte(out), &doc); err != nil || code != 0 || doc.Results[0].Rows[0].DB != name || doc.Results[0].Rows[0].Login != name {
+		if err := json.Unmarshal([]byte(out), &doc); err != nil ||
+			code != 0 ||
+			doc.Results[0].Rows[0].DB != name ||
+			doc.Results[0].Rows[0].Login != name {
 			t.Errorf("%s: exit %d, %v\n%s%s", name, code, err, out, errOut)
 		}
 	}
@@ -107,14 +125,17 @@ func TestSQL_AnErrorEndsTheScriptWithItsNumberAndAnExitStatus(t *testing.T) {
 	t.Parallel()
 	env := sqlServer(t)
 	file := t.TempDir() + "/s.sql"
-	if err := os.WriteFile(file, []byte("SELECT 1 AS first\nGO\nSELECT * FROM nothere\nGO\nSELECT 3 AS third\nGO\n"), 0o600); err != nil {
+	if err := os.WriteFile(
+		file, []byte("SELECT 1 AS first\nGO\nSELECT * FROM nothere\nGO\nSELECT 3 AS third\nGO\n"), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	code, out, errOut := runSQL(t, env, "-i", file)
 	if code != 1 || !strings.Contains(out, "first") || strings.Contains(out, "third") {
 		t.Errorf("exit %d, %q", code, out)
 	}
-	if !strings.Contains(errOut, "Msg 208, Level 16") || !strings.Contains(errOut, "error: the batch failed with Msg 208") {
+	if !strings.Contains(errOut, "Msg 208, Level 16") ||
+		!strings.Contains(errOut, "error: the batch failed with Msg 208") {
 		t.Errorf("stderr %q", errOut)
 	}
 	if code, _, _ := runSQL(t, env, "-Q", "WAITFOR DELAY '00:00:20'", "--timeout", "1s"); code != 124 {

@@ -42,7 +42,11 @@ var parityFiles = map[string]string{
 var variablesOn = []string{"--variables=on"}
 
 var parityCases = []parityCase{
-	{name: "separators and counts", script: "PRINT 'a'\nGO\nPRINT 'b'\n  go  3\nGO\n\nPRINT 'c'\n\nPRINT 'd'\nGo\nPRINT 'no last GO'", sample: true},
+	{
+		name:   "separators and counts",
+		script: "PRINT 'a'\nGO\nPRINT 'b'\n  go  3\nGO\n\nPRINT 'c'\n\nPRINT 'd'\nGo\nPRINT 'no last GO'",
+		sample: true,
+	},
 	{name: "nothing", script: ""},
 	{name: "a comment behind GO", script: "PRINT 'a'\nGO -- the first\nPRINT 'b'\n"},
 	{name: "words that begin with GO", script: "SELECT 1 AS\ngood\nGOTO x\nx: PRINT 'b'\n"},
@@ -58,11 +62,24 @@ var parityCases = []parityCase{
 	{name: "variables", script: ":setvar x hello\nPRINT '$(x)'\nGO\n:SetVar x \"he said \"\"hello\"\"\"\nPRINT '$(X)'"},
 	{name: "a variable with quotes", script: ":setvar x \"it''s\"\nPRINT '$(x)'\nGO\nPRINT 'b'"},
 	{name: "a variable in a comment", script: ":setvar x 1\nPRINT 'a' -- $(unknown)\nGO\nPRINT 'b'"},
-	{name: "a variable after a comment", script: "-- a comment\nPRINT '$(a) $(b)'\nPRINT '$(a)'", both: []string{"-v", "a=1", "-v", "b=x y"}},
-	{name: "the head of a deployment", script: "GO\n:setvar Db \"master\"\n\nGO\n:on error exit\nGO\n:setvar __On \"True\"\nGO\nIF (DB_ID(N'$(Db)') IS NOT NULL)\nBEGIN\n  PRINT N'$(__On)'\nEND\nGO\nUSE [$(Db)]\n"},
+	{
+		name:   "a variable after a comment",
+		script: "-- a comment\nPRINT '$(a) $(b)'\nPRINT '$(a)'",
+		both:   []string{"-v", "a=1", "-v", "b=x y"},
+	},
+	{
+		name: "the head of a deployment",
+		script: "GO\n:setvar Db \"master\"\n\nGO\n:on error exit\nGO\n:setvar __On \"True\"\nGO\n" +
+			"IF (DB_ID(N'$(Db)') IS NOT NULL)\nBEGIN\n  PRINT N'$(__On)'\nEND\nGO\nUSE [$(Db)]\n",
+	},
 	{name: "the script's value wins", script: ":setvar a 2\nPRINT $(a)", both: []string{"-v", "a=1"}},
 	{name: "the environment", script: "PRINT '$(FromEnvironment) $(SQLCMDUSER)'", ours: variablesOn},
-	{name: "variables off", script: ":setvar a 1\nPRINT '$(a) $('", ours: []string{"--variables=off"}, theirs: []string{"-x"}},
+	{
+		name:   "variables off",
+		script: ":setvar a 1\nPRINT '$(a) $('",
+		ours:   []string{"--variables=off"},
+		theirs: []string{"-x"},
+	},
 	{name: "includes", script: "PRINT 0\n:r batches.sql\nGO\n:r nested.sql\nPRINT $(inner)"},
 	{name: "an include named by a variable", script: ":setvar f part\n:r $(f).sql\nGO"},
 	{name: "an include with a space in its name", script: ":setvar f \"a file\"\n:r $(f).sql\nGO"},
@@ -71,7 +88,10 @@ var parityCases = []parityCase{
 	{name: "an error in a repeated batch", script: "SELECT * FROM missing\nGO 3\n"},
 	{name: "a warning", script: "RAISERROR('hm', 10, 1)\nGO\nPRINT 'b'"},
 	{name: "ignored errors", script: ":on error ignore\nRAISERROR('no', 16, 1)\nGO\nPRINT 'b'"},
-	{name: "errors count again", script: ":on error ignore\nRAISERROR('no', 16, 1)\nGO\n:on error exit\nRAISERROR('no', 16, 2)\nGO\nPRINT 'b'"},
+	{
+		name:   "errors count again",
+		script: ":on error ignore\nRAISERROR('no', 16, 1)\nGO\n:on error exit\nRAISERROR('no', 16, 2)\nGO\nPRINT 'b'",
+	},
 	{name: ":quit", script: "PRINT 'a'\nGO\nPRINT 'b'\n:quit\nPRINT 'c'"},
 	{name: "QUIT", script: "PRINT 'a'\nGO\nQuit\nPRINT 'b'"},
 	{name: "EXIT", script: "PRINT 'a'\nGO\nPRINT 'b'\nexit\nPRINT 'c'\nGO"},
@@ -82,7 +102,12 @@ var parityCases = []parityCase{
 	{name: "a comment behind :quit", script: "PRINT 1\nGO\n:QUIT --note\nPRINT 2"},
 
 	{differs: "A faulty script", name: "a missing include", script: "PRINT 1\nGO\n:r missing.sql\n", sample: true},
-	{differs: "A faulty script", name: "an undefined variable", script: "PRINT 1\nGO\nPRINT '$(missing)'", ours: variablesOn},
+	{
+		differs: "A faulty script",
+		name:    "an undefined variable",
+		script:  "PRINT 1\nGO\nPRINT '$(missing)'",
+		ours:    variablesOn,
+	},
 	{differs: "A faulty script", name: "GO 0", script: "PRINT 1\nGO 0\nPRINT 2"},
 	{differs: "A faulty script", name: "GO;", script: "PRINT 1\nGO;\nPRINT 2"},
 	{differs: "Bytes that are not UTF-8", script: "PRINT 'Z\xfcrich'"},
@@ -102,7 +127,12 @@ var parityCases = []parityCase{
 	{differs: "Line ends", name: "in a string", script: "PRINT 'a\r\nb'\r\n"},
 	{differs: "Line ends", name: "of old Macs", script: "PRINT 1\rGO\rPRINT 2\r"},
 	{differs: "A batch of one word", script: "RETURN\nGO\nPRINT 1"},
-	{differs: "An error in the last batch of a file, without `GO`", name: "an error in the first file", script: "THROW 50001, 'no', 1", both: []string{"-i", "part.sql"}},
+	{
+		differs: "An error in the last batch of a file, without `GO`",
+		name:    "an error in the first file",
+		script:  "THROW 50001, 'no', 1",
+		both:    []string{"-i", "part.sql"},
+	},
 	{differs: "An open transaction", script: "BEGIN TRANSACTION\nGO\nPRINT 1"},
 	{differs: "State 127", name: "severity 10", script: "RAISERROR('stop', 10, 127)\nGO\nPRINT 1"},
 	{differs: "State 127", name: "ignored errors", script: ":on error ignore\nRAISERROR('stop', 16, 127)\nGO\nPRINT 1"},
@@ -111,7 +141,8 @@ var parityCases = []parityCase{
 	{differs: "`:exit()`", script: "PRINT 'a'\n:EXIT()\nPRINT 'c'"},
 }
 
-// The server gets the same batches from both programs, and their exit codes are the same, unless the manual says otherwise.
+// The server gets the same batches from both programs, and their exit codes are the same, unless the
+// manual says otherwise.
 func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, "it downloads and runs sqlcmd")
@@ -128,7 +159,8 @@ func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 		ours := s.sql(slices.Concat(args, c.ours)...)
 		theirs := s.run(sqlcmd, slices.Concat(sqlcmdTo(s.port), args, c.theirs)...)
 		same := ours.code == theirs.code && slices.Equal(ours.batches, theirs.batches)
-		if text := fmt.Sprintf("%s %s: %q\n  plugin: %s\n  sqlcmd: %s", c.differs, c.name, c.script, ours, theirs); same != (c.differs == "") {
+		if text := fmt.Sprintf("%s %s: %q\n  plugin: %s\n  sqlcmd: %s",
+			c.differs, c.name, c.script, ours, theirs); same != (c.differs == "") {
 			t.Errorf("expected them to be the same: %t. %s", c.differs == "", text)
 		} else if !same {
 			t.Log(text)
@@ -176,7 +208,9 @@ type scripts struct {
 func startScripts(t *testing.T, files map[string]string) *scripts {
 	t.Helper()
 	s := &scripts{t: t, dir: t.TempDir()}
-	s.port = simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Heard = s.hear }}).Nodes[0].Port
+	s.port = simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.Heard = s.hear },
+	}).Nodes[0].Port
 	s.env = behindPod(t, s.port)
 	for name, text := range files {
 		s.write(name, text)
@@ -184,7 +218,8 @@ func startScripts(t *testing.T, files map[string]string) *scripts {
 	return s
 }
 
-// hear records a request without the line ends around it. Statements that the programs send for themselves do not count.
+// hear records a request without the line ends around it. Statements that the programs send for
+// themselves do not count.
 func (s *scripts) hear(r tds.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

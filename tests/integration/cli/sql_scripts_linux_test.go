@@ -16,7 +16,8 @@ import (
 func TestSQL_ScriptsLoseNothingSilently(t *testing.T) {
 	t.Parallel()
 	s := startScripts(t, map[string]string{"b.sql": "PRINT 'b'"})
-	if r := s.sql("-Q", "CREATE DATABASE orders", "-Q", "CREATE LOGIN deploy WITH PASSWORD = 'x', CHECK_POLICY = OFF, DEFAULT_DATABASE = orders",
+	if r := s.sql("-Q", "CREATE DATABASE orders", "-Q",
+		"CREATE LOGIN deploy WITH PASSWORD = 'x', CHECK_POLICY = OFF, DEFAULT_DATABASE = orders",
 		"-Q", "ALTER SERVER ROLE sysadmin ADD MEMBER deploy"); r.code != 0 || len(r.batches) != 3 {
 		t.Errorf("three -Q: %s", r)
 	}
@@ -29,14 +30,44 @@ func TestSQL_ScriptsLoseNothingSilently(t *testing.T) {
 		shows                        string
 	}{
 		{script: "PRINT 'a'", args: "-i b.sql", batches: 2, shows: "a\nb\n"},
-		{corrected: "the database without -d", script: "PRINT DB_NAME()", args: "--login deploy", env: "MSSQL_PASSWORD=x", batches: 1, shows: "orders"},
-		{corrected: "state 127", script: "RAISERROR('not this server', 10, 127)\nGO\nPRINT 1", code: 1, batches: 1, shows: "State 127 at s.sql, line 1"},
-		{corrected: "an open transaction", script: "BEGIN TRANSACTION\nGO\nPRINT 1\nGO\n", code: 1, batches: 2, shows: "still open after s.sql, line 3: its changes are rolled back"},
+		{
+			corrected: "the database without -d",
+			script:    "PRINT DB_NAME()",
+			args:      "--login deploy",
+			env:       "MSSQL_PASSWORD=x",
+			batches:   1,
+			shows:     "orders",
+		},
+		{
+			corrected: "state 127",
+			script:    "RAISERROR('not this server', 10, 127)\nGO\nPRINT 1",
+			code:      1,
+			batches:   1,
+			shows:     "State 127 at s.sql, line 1",
+		},
+		{
+			corrected: "an open transaction",
+			script:    "BEGIN TRANSACTION\nGO\nPRINT 1\nGO\n",
+			code:      1,
+			batches:   2,
+			shows:     "still open after s.sql, line 3: its changes are rolled back",
+		},
 		{corrected: "GO after a comment", script: "SELECT 1\n/* done */ GO\nSELECT 2", batches: 2},
-		{corrected: "fractions of seconds", script: "SELECT CAST('2026-01-02 03:04:05' AS datetime2(3)) AS a, CAST('03:04:05.1' AS time(2)) AS b", args: "-o csv", batches: 1, shows: "2026-01-02 03:04:05.000,03:04:05.10\n"},
+		{
+			corrected: "fractions of seconds",
+			script:    "SELECT CAST('2026-01-02 03:04:05' AS datetime2(3)) AS a, CAST('03:04:05.1' AS time(2)) AS b",
+			args:      "-o csv",
+			batches:   1,
+			shows:     "2026-01-02 03:04:05.000,03:04:05.10\n",
+		},
 		{script: "PRINT '$(AppPassword)'", batches: 1, shows: "s.sql, line 1: $(AppPassword) is sent as text"},
 		{script: ":setvar A \"b\" -- note\nPRINT '$(A)'", batches: 1, shows: "b\n"},
-		{script: "PRINT 1\nGO\nPRINT 2\nGO\nPRINT 3\nSELECT * FROM missing", code: 1, batches: 3, shows: "error: the batch failed with Msg 208 at s.sql, line 6"},
+		{
+			script:  "PRINT 1\nGO\nPRINT 2\nGO\nPRINT 3\nSELECT * FROM missing",
+			code:    1,
+			batches: 3,
+			shows:   "error: the batch failed with Msg 208 at s.sql, line 6",
+		},
 	} {
 		s.write("s.sql", c.script)
 		s.env = append(env, strings.Fields(c.env)...)
@@ -62,7 +93,9 @@ func TestSQL_CtrlCNamesWhereTheScriptStopped(t *testing.T) {
 	var errOut strings.Builder
 	cmd.Env = sqlServer(t)
 	cmd.Stderr = &errOut
-	cmd.Stdin = strings.NewReader("BEGIN TRANSACTION\nGO\n\nRAISERROR('waits', 0, 1) WITH NOWAIT\nWAITFOR DELAY '00:01:00'\nGO\nPRINT 3")
+	cmd.Stdin = strings.NewReader(
+		"BEGIN TRANSACTION\nGO\n\nRAISERROR('waits', 0, 1) WITH NOWAIT\nWAITFOR DELAY '00:01:00'\nGO\nPRINT 3",
+	)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +110,11 @@ func TestSQL_CtrlCNamesWhereTheScriptStopped(t *testing.T) {
 		t.Error(err)
 	}
 	code := exitCode(cmd.Wait())
-	for _, want := range []string{"begins at standard input, line 4", "nothing after standard input, line 5", "its changes are rolled back"} {
+	for _, want := range []string{
+		"begins at standard input, line 4",
+		"nothing after standard input, line 5",
+		"its changes are rolled back",
+	} {
 		if code != 130 || !strings.Contains(errOut.String(), want) {
 			t.Errorf("exit %d, and %q is expected in\n%s", code, want, &errOut)
 		}

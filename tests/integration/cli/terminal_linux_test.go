@@ -30,7 +30,14 @@ type terminal struct {
 }
 
 // startTerminal starts a program whose three streams are one new terminal.
-func startTerminal(ctx context.Context, columns int, dir string, env []string, name string, args ...string) (*terminal, error) {
+func startTerminal(
+	ctx context.Context,
+	columns int,
+	dir string,
+	env []string,
+	name string,
+	args ...string,
+) (*terminal, error) {
 	master, err := os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0)
 	if err != nil {
 		return nil, err
@@ -179,7 +186,8 @@ func TestTerminal_RunsAndAnswers(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	term, err := startTerminal(ctx, 77, t.TempDir(), os.Environ(), "/bin/sh", "-c", "stty size; read x; echo got-$x; exit 3")
+	term, err := startTerminal(ctx, 77, t.TempDir(), os.Environ(), "/bin/sh", "-c",
+		"stty size; read x; echo got-$x; exit 3")
 	if err != nil {
 		t.Fatal(err)
 	}

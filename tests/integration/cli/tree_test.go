@@ -59,7 +59,15 @@ func needed() map[string][]string {
 
 // Words of a Use line that a user replaces: NAME, REPLICA, on|off.
 func arguments(cmd *cobra.Command) []string {
-	values := map[string]string{"NAME": "demo", "REPLICA": "demo-1", "DATABASE": "orders", "LOGIN": "web", "CODE": "MSSQL9001", "ID": "r1", "ARCHIVE": "demo-k3v9x2"}
+	values := map[string]string{
+		"NAME":     "demo",
+		"REPLICA":  "demo-1",
+		"DATABASE": "orders",
+		"LOGIN":    "web",
+		"CODE":     "MSSQL9001",
+		"ID":       "r1",
+		"ARCHIVE":  "demo-k3v9x2",
+	}
 	var out []string
 	for _, w := range strings.Fields(cmd.Use)[1:] {
 		switch {
@@ -267,9 +275,10 @@ func TestTree_WhatIsOfANamespaceIsAskedInTheOneThatWasNamed(t *testing.T) {
 		}
 		_, _, _, a := call(t, args)
 		for _, r := range a.Requests() {
-			if strings.HasPrefix(r.Resource, "selfsubject") || slices.ContainsFunc(need.Rules, func(rule rights.Rule) bool {
-				return rule.Scope != rights.InNamespace && rule.Group == r.Group && rule.Resource == r.Resource
-			}) {
+			if strings.HasPrefix(r.Resource, "selfsubject") ||
+				slices.ContainsFunc(need.Rules, func(rule rights.Rule) bool {
+					return rule.Scope != rights.InNamespace && rule.Group == r.Group && rule.Resource == r.Resource
+				}) {
 				continue
 			}
 			seen++

@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Every flag that takes text belongs to one of three classes. An entry is a flag's name, or "verb --name", which takes precedence.
+// Every flag that takes text belongs to one of three classes. An entry is a flag's name, or "verb
+// --name", which takes precedence.
 const (
 	// counted flags carry input, and use every value.
 	counted = `input-file, query, variable, init, patch, role, without, backup-exclude, encrypt-databases, restore-database, image-pull-secret, watch-namespaces,
@@ -37,7 +38,9 @@ const (
 func classOf(verb, flag string) string {
 	for _, entry := range []string{verb + " --" + flag, flag} {
 		for _, class := range []string{counted, single, settings} {
-			if slices.ContainsFunc(strings.Split(class, ","), func(e string) bool { return strings.TrimSpace(e) == entry }) {
+			if slices.ContainsFunc(strings.Split(class, ","), func(e string) bool {
+				return strings.TrimSpace(e) == entry
+			}) {
 				return class
 			}
 		}
@@ -47,7 +50,14 @@ func classOf(verb, flag string) string {
 
 func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 	t.Parallel()
-	plain := map[string][2]string{"bool": {"true", "false"}, "duration": {"1s", "2s"}, "count": {"1", "2"}, "int": {"1", "2"}, "int32": {"1", "2"}, "int64": {"1", "2"}}
+	plain := map[string][2]string{
+		"bool":     {"true", "false"},
+		"duration": {"1s", "2s"},
+		"count":    {"1", "2"},
+		"int":      {"1", "2"},
+		"int32":    {"1", "2"},
+		"int64":    {"1", "2"},
+	}
 	seen := 0
 	for path := range verbs(t) {
 		root, _, _, _ := newRoot() // the verbs of one tree share kubectl's flags
@@ -64,7 +74,8 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 			switch got := f.Value.String(); {
 			case class == "":
 				t.Errorf("%s --%s: add it to counted, single or settings", path, f.Name)
-			case class == counted && (err != nil || !strings.Contains(got, values[0]) || !strings.Contains(got, values[1])):
+			case class == counted &&
+				(err != nil || !strings.Contains(got, values[0]) || !strings.Contains(got, values[1])):
 				t.Errorf("%s --%s must keep both values: got %s, %v", path, f.Name, got, err)
 			case class == single && err == nil:
 				t.Errorf("%s --%s must refuse a second value: got %s", path, f.Name, got)
@@ -81,31 +92,51 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 func TestFlags_BothValuesReachTheResult(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	const patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: kubectl-mssql-controller\n  labels: {VALUE: a}\n"
+	const patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: kubectl-mssql-controller\n" +
+		"  labels: {VALUE: a}\n"
 	for name, text := range map[string]string{".yaml": patch, ".sql": "SELECT 'VALUE'"} {
 		for _, value := range []string{"alpha1x", "omega2x"} {
-			if err := os.WriteFile(filepath.Join(dir, value+name), []byte(strings.ReplaceAll(text, "VALUE", value)), 0o600); err != nil {
+			if err := os.WriteFile(
+				filepath.Join(dir, value+name), []byte(strings.ReplaceAll(text, "VALUE", value)), 0o600,
+			); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	for verb, flags := range map[string][]string{
-		"install":                       {"patch=" + filepath.Join(dir, "VALUE.yaml"), "image-pull-secret=VALUE", "watch-namespaces=VALUE", "node-selector=VALUE=a", "tolerations=VALUE"},
-		"create ag fresh --accept-eula": {"database=VALUE", "image-pull-secret=VALUE"},
+		"install": {
+			"patch=" + filepath.Join(dir, "VALUE.yaml"),
+			"image-pull-secret=VALUE",
+			"watch-namespaces=VALUE",
+			"node-selector=VALUE=a",
+			"tolerations=VALUE",
+		},
+		"create ag fresh --accept-eula":                           {"database=VALUE", "image-pull-secret=VALUE"},
 		"create ag fresh --accept-eula --backup-store s3://sql/a": {"backup-exclude=VALUE", "encrypt-databases=VALUE"},
 		"database add demo shop":                                  {"init=" + filepath.Join(dir, "VALUE.sql")},
 		"login add demo app":                                      {"database=VALUE"},
 		"login add demo app --database shop":                      {"role=VALUE"},
 	} {
 		for _, flag := range flags {
-			args := append(strings.Fields(verb), "--dry-run=client", "-o", "yaml", "--"+strings.ReplaceAll(flag, "VALUE", "alpha1x"), "--"+strings.ReplaceAll(flag, "VALUE", "omega2x"))
-			if code, out, errOut, _ := call(t, args); code != exit.OK || !strings.Contains(out, "alpha1x") || !strings.Contains(out, "omega2x") {
+			args := append(
+				strings.Fields(verb),
+				"--dry-run=client",
+				"-o",
+				"yaml",
+				"--"+strings.ReplaceAll(flag, "VALUE", "alpha1x"),
+				"--"+strings.ReplaceAll(flag, "VALUE", "omega2x"),
+			)
+			if code, out, errOut, _ := call(t, args); code != exit.OK ||
+				!strings.Contains(out, "alpha1x") ||
+				!strings.Contains(out, "omega2x") {
 				t.Errorf("%q: exit %d, %s\n%.2000s", args, code, errOut, out)
 			}
 		}
 	}
 	code, _, errOut, a := call(t, strings.Fields("backup create demo --database a --database b"))
-	if code != exit.Usage || !strings.Contains(errOut, `it takes one value, and already has "a"`) || len(a.Requests()) > 0 {
+	if code != exit.Usage ||
+		!strings.Contains(errOut, `it takes one value, and already has "a"`) ||
+		len(a.Requests()) > 0 {
 		t.Errorf("exit %d, %s", code, errOut)
 	}
 }

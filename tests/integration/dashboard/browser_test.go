@@ -115,7 +115,9 @@ func TestInChromium(t *testing.T) {
 	}
 }
 
-var commandOfOrders = regexp.MustCompile(`^kubectl mssql restore sales --database orders --at (\S+) -n prod --context \S+ --kubeconfig \S+$`)
+var commandOfOrders = regexp.MustCompile(
+	`^kubectl mssql restore sales --database orders --at (\S+) -n prod --context \S+ --kubeconfig \S+$`,
+)
 
 func (c cluster) chooseMoments(t *testing.T, tab *browser.Tab) {
 	t.Helper()

@@ -23,7 +23,9 @@ func (c cluster) announce(t *testing.T, primary string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) { u.Object["status"] = moved["status"] })
+	c.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
+		u.Object["status"] = moved["status"]
+	})
 }
 
 func holds(t *testing.T, tab *browser.Tab, conditions ...string) {
@@ -44,7 +46,8 @@ func (c cluster) keepsTheUsersPlace(t *testing.T, tab *browser.Tab) {
 		scrollTo(0, 40);
 		window.scrolled = scrollY;
 		true`)
-	// The old primary steps down last. A look that finds it in the status but not in its role would remove the switchover.
+	// The old primary steps down last. A look that finds it in the status but not in its role would
+	// remove the switchover.
 	c.manager(t, "sales-2", "sales-2")
 	c.announce(t, "sales-2")
 	tab.WaitText(t, "#verdict", "primary sales-2")
@@ -68,7 +71,9 @@ func (c cluster) keepsTheFilter(t *testing.T, tab *browser.Tab) {
 // tellsWhenItIsNotLive starts a dashboard of its own, and stops it.
 func (c cluster) tellsWhenItIsNotLive(t *testing.T, tab *browser.Tab) {
 	hide := func(hidden string) {
-		browser.Eval[bool](t, tab, `Object.defineProperty(document, "hidden", {value: `+hidden+`, configurable: true}).dispatchEvent(new Event("visibilitychange"))`)
+		browser.Eval[bool](t, tab,
+			`Object.defineProperty(document, "hidden", {value: `+hidden+
+				`, configurable: true}).dispatchEvent(new Event("visibilitychange"))`)
 	}
 	t.Run("hidden", func(t *testing.T) {
 		tab.Open(t, c.start(t, "dashboard", "sales", "--open=false", "--port", "0"))
@@ -78,7 +83,11 @@ func (c cluster) tellsWhenItIsNotLive(t *testing.T, tab *browser.Tab) {
 		tab.WaitText(t, `[data-state="live"] #verdict`, "primary sales-1")
 		hide("false")
 		// Two other hidden tabs have a stream.
-		browser.Eval[bool](t, tab, `Promise.all([1, 2].map(n => new Promise(held => navigator.locks.request("hidden-" + n, () => new Promise(() => held()))))).then(() => true)`)
+		browser.Eval[bool](
+			t,
+			tab,
+			`Promise.all([1, 2].map(n => new Promise(held => navigator.locks.request("hidden-" + n, () => new Promise(() => held()))))).then(() => true)`,
+		)
 		hide("true")
 		tab.WaitText(t, "head title", "Paused")
 		hide("false")

@@ -33,7 +33,8 @@ func TestThePageHasEveryDefaultInsideAList(t *testing.T) {
 					continue
 				}
 				seen++
-				if want := fmt.Sprintf(".spec.%s[].%s | select(. == %s)", list, name, field.Default.Raw); !strings.Contains(string(page), want) {
+				if want := fmt.Sprintf(".spec.%s[].%s | select(. == %s)",
+					list, name, field.Default.Raw); !strings.Contains(string(page), want) {
 					t.Errorf("%s: the page lacks %s", crd.Name, want)
 				}
 			}

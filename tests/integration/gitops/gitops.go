@@ -1,4 +1,5 @@
-// Package gitops judges a resource as Flux and Argo CD do: with the library kstatus, and with the script in deploy/argocd.
+// Package gitops judges a resource as Flux and Argo CD do: with the library kstatus, and with the script
+// in deploy/argocd.
 package gitops
 
 import (

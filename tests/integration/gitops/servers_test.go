@@ -44,7 +44,8 @@ func groupSays(t *testing.T, f *facts) string {
 		t.Errorf("a pass without news writes:\n%s", diff)
 	}
 	d := screen.Build(screen.Input{Group: g, Now: f.Now})
-	if d.Phase == string(v1alpha1.PhaseDegraded) && !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionDegraded) {
+	if d.Phase == string(v1alpha1.PhaseDegraded) &&
+		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionDegraded) {
 		t.Error("status calls the group degraded, and the condition does not")
 	}
 	return fmt.Sprintf("%s %s | %s", d.Phase, d.Level, toolsSay(t, "SQLServerAvailabilityGroup", g))
@@ -66,7 +67,11 @@ func fallBehind(f *facts) {
 
 func block(f *facts) {
 	f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-	f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
+	f.Report.Decision.Blocks = []ag.Block{{
+		Reason:  v1alpha1.ReasonNotEnoughAnswers,
+		Rule:    "R13",
+		Message: "1 of 2 answers",
+	}}
 }
 
 // fullVolume gives a replica a data volume, and returns a manager's report that it is full.
@@ -83,7 +88,11 @@ func restoring(reason string) func(*facts) {
 	return func(f *facts) {
 		notCreated(f)
 		f.Group.Spec.RestoreFrom = &v1alpha1.ServerRestoreFrom{}
-		f.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending, Reason: reason, Message: "about the restore"}
+		f.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{
+			Phase:   v1alpha1.ServerRestorePending,
+			Reason:  reason,
+			Message: "about the restore",
+		}
 	}
 }
 
@@ -93,66 +102,145 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {change: func(f *facts) {
-			notCreated(f)
-			f.Report = nil
-			f.Scope.Pods = nil
-		}, want: "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
-		"healthy":  {change: func(*facts) {}, want: "Healthy ok | Ready | Current | Healthy"},
-		"degraded": {change: losePod, want: "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
-		"blocked":  {change: block, want: "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
-
-		"being created": {change: notCreated, want: "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing"},
-		"its Secret comes later": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "no Secret") },
-			want: "Pending warning | Progressing:SecretMissing | InProgress | Progressing"},
-		"its password is weak": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonWeakPassword, "too short") },
-			want: "Pending warning | Degraded:WeakPassword | Failed | Degraded"},
-		"its image is not found": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonImagePullFailed, "no such tag") },
-			want: "Pending warning | Degraded:ImagePullFailed | InProgress | Degraded"},
-		"a secondary is behind": {change: fallBehind, want: "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded"},
-		"a database was declared": {change: func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
-			want: "Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | InProgress | Progressing"},
-		"a rollout begins": {change: func(f *facts) { f.Scope.Outdated = []string{"shop-0"} }, want: "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing"},
-		"a rollout replaces a pod": {change: func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
-			want: "Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | InProgress | Progressing"},
-		"a removal is not confirmed": {change: func(f *facts) {
-			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
+		"starting": {
+			change: func(f *facts) {
+				notCreated(f)
+				f.Report = nil
+				f.Scope.Pods = nil
+			},
+			want: "Starting warning | Progressing:NotInitialized | InProgress | Progressing",
 		},
-			want: "Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded"},
-		"the operator tries again": {change: func(f *facts) { f.Err = errors.New("conflict") }, want: "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing"},
-		"a switchover": {change: func(f *facts) {
-			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
-		}, want: "SwitchingOver warning | Progressing:SwitchingOver | InProgress | Progressing"},
-		"a failover": {change: func(f *facts) {
-			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
-		}, want: "FailingOver warning | Progressing:FailingOver Degraded:NoPrimary | InProgress | Progressing"},
-		"the primary's volume is full": {change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
-			want: "Healthy warning | Degraded:VolumeFull | InProgress | Degraded"},
-		"a secondary's volume is full": {change: func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
-			want: "Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded"},
-		"paused": {change: func(f *facts) {
-			f.Scope.Paused = true
-			f.Report.Decision.Readiness = nil
-		}, want: "Paused warning | Ready | Current | Suspended"},
-		"paused with a change": {change: func(f *facts) {
-			f.Scope.Paused = true
-			f.Scope.Outdated = []string{"shop-0"}
-		}, want: "Paused warning | Ready | InProgress | Suspended"},
-		"paused without a pod":  {change: func(f *facts) { losePod(f); f.Scope.Paused = true }, want: "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
-		"being restored":        {change: restoring(v1alpha1.ReasonRestoringServer), want: "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
-		"its store is not read": {change: restoring(v1alpha1.ReasonServerRestoreBlocked), want: "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
-		"a standby":             {change: restoring(v1alpha1.ReasonStandby), want: "| Ready | Current | Healthy"},
-		"a standby is behind":   {change: restoring(v1alpha1.ReasonStandbyBehind), want: "| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby lacks a database": {change: func(f *facts) { restoring(v1alpha1.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
-			want: "| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby cuts over": {change: restoring(v1alpha1.ReasonCuttingOver), want: "| Progressing:CuttingOver | InProgress | Progressing"},
-		"closed for a cutover": {change: func(f *facts) {
-			f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"c"}`}
-			f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
-		}, want: "|  | InProgress | Suspended"},
-		"its archive is old": {change: restoring(v1alpha1.ReasonNewerArchive), want: "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
+		"healthy": {change: func(*facts) {}, want: "Healthy ok | Ready | Current | Healthy"},
+		"degraded": {
+			change: losePod,
+			want:   "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded",
+		},
+		"blocked": {change: block, want: "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
+
+		"being created": {
+			change: notCreated,
+			want:   "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing",
+		},
+		"its Secret comes later": {
+			change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "no Secret") },
+			want:   "Pending warning | Progressing:SecretMissing | InProgress | Progressing",
+		},
+		"its password is weak": {
+			change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonWeakPassword, "too short") },
+			want:   "Pending warning | Degraded:WeakPassword | Failed | Degraded",
+		},
+		"its image is not found": {
+			change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonImagePullFailed, "no such tag") },
+			want:   "Pending warning | Degraded:ImagePullFailed | InProgress | Degraded",
+		},
+		"a secondary is behind": {
+			change: fallBehind,
+			want:   "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded",
+		},
+		"a database was declared": {
+			change: func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
+			want: "Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | " +
+				"InProgress | Progressing",
+		},
+		"a rollout begins": {
+			change: func(f *facts) { f.Scope.Outdated = []string{"shop-0"} },
+			want:   "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing",
+		},
+		"a rollout replaces a pod": {
+			change: func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
+			want: "Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | " +
+				"InProgress | Progressing",
+		},
+		"a removal is not confirmed": {
+			change: func(f *facts) {
+				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
+			},
+			want: "Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded",
+		},
+		"the operator tries again": {
+			change: func(f *facts) { f.Err = errors.New("conflict") },
+			want:   "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing",
+		},
+		"a switchover": {
+			change: func(f *facts) {
+				f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+				f.Report.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationSwitchover,
+					Phase:  ag.PhaseDemoting,
+					Target: "shop-1",
+				}
+			},
+			want: "SwitchingOver warning | Progressing:SwitchingOver | InProgress | Progressing",
+		},
+		"a failover": {
+			change: func(f *facts) {
+				f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+				f.Report.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationFailover,
+					Phase:  ag.PhaseFencing,
+					Target: "shop-1",
+				}
+			},
+			want: "FailingOver warning | Progressing:FailingOver Degraded:NoPrimary | InProgress | Progressing",
+		},
+		"the primary's volume is full": {
+			change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
+			want:   "Healthy warning | Degraded:VolumeFull | InProgress | Degraded",
+		},
+		"a secondary's volume is full": {
+			change: func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
+			want:   "Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded",
+		},
+		"paused": {
+			change: func(f *facts) {
+				f.Scope.Paused = true
+				f.Report.Decision.Readiness = nil
+			},
+			want: "Paused warning | Ready | Current | Suspended",
+		},
+		"paused with a change": {
+			change: func(f *facts) {
+				f.Scope.Paused = true
+				f.Scope.Outdated = []string{"shop-0"}
+			},
+			want: "Paused warning | Ready | InProgress | Suspended",
+		},
+		"paused without a pod": {
+			change: func(f *facts) { losePod(f); f.Scope.Paused = true },
+			want:   "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded",
+		},
+		"being restored": {
+			change: restoring(v1alpha1.ReasonRestoringServer),
+			want:   "Restoring warning | Progressing:RestoringServer | InProgress | Progressing",
+		},
+		"its store is not read": {
+			change: restoring(v1alpha1.ReasonServerRestoreBlocked),
+			want:   "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded",
+		},
+		"a standby": {change: restoring(v1alpha1.ReasonStandby), want: "| Ready | Current | Healthy"},
+		"a standby is behind": {
+			change: restoring(v1alpha1.ReasonStandbyBehind),
+			want:   "| Degraded:StandbyBehind | InProgress | Degraded",
+		},
+		"a standby lacks a database": {
+			change: func(f *facts) { restoring(v1alpha1.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
+			want:   "| Degraded:StandbyBehind | InProgress | Degraded",
+		},
+		"a standby cuts over": {
+			change: restoring(v1alpha1.ReasonCuttingOver),
+			want:   "| Progressing:CuttingOver | InProgress | Progressing",
+		},
+		"closed for a cutover": {
+			change: func(f *facts) {
+				f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"c"}`}
+				f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
+			},
+			want: "|  | InProgress | Suspended",
+		},
+		"its archive is old": {
+			change: restoring(v1alpha1.ReasonNewerArchive),
+			want:   "Pending warning | Degraded:NewerArchive | Failed | Degraded",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -174,11 +262,15 @@ func TestTheLifeOfAGroup(t *testing.T) {
 		want   string
 	}{
 		{change: notCreated, want: "InProgress | Progressing"},
-		{change: fallBehind, want: "Degraded:ReplicasBehind | InProgress | Progressing"}, // the first synchronization is no failure
+		// the first synchronization is no failure
+		{change: fallBehind, want: "Degraded:ReplicasBehind | InProgress | Progressing"},
 		{change: func(*facts) {}, want: "Current | Healthy"},
 		{change: fallBehind, want: "InProgress | Degraded"},
 		{change: block, want: "Failed | Degraded"},
-		{change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") }, want: "InProgress | Degraded"},
+		{
+			change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
+			want:   "InProgress | Degraded",
+		},
 		{change: func(*facts) {}, want: "Ready | Current | Healthy"},
 	} {
 		f := healthyGroup()
@@ -201,7 +293,8 @@ func TestToolsWaitForAChangedSpecAndForDoubtfulWrites(t *testing.T) {
 		t.Errorf("a changed spec: %s, want %s", got, want)
 	}
 	status.MarkDoubtful(&f.Group.Status, ag.Writes{State: ag.WritesSlow, Why: "a commit waits"}, f.Now)
-	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", f.Group), "Degraded:CommitsSlow | InProgress | Degraded"; got != want {
+	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", f.Group),
+		"Degraded:CommitsSlow | InProgress | Degraded"; got != want {
 		t.Errorf("doubtful writes: %s, want %s", got, want)
 	}
 }
@@ -213,31 +306,49 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {change: func(f *facts) {
-			f.Version = ""
-			f.Scope.Pods = nil
-		}, want: "Starting | Progressing:Starting | InProgress | Progressing"},
+		"starting": {
+			change: func(f *facts) {
+				f.Version = ""
+				f.Scope.Pods = nil
+			},
+			want: "Starting | Progressing:Starting | InProgress | Progressing",
+		},
 		"running": {change: func(*facts) {}, want: "Running | Ready | Current | Healthy"},
-		"down":    {change: func(f *facts) { f.Scope.Pods = nil }, want: "Starting | Degraded:Starting | InProgress | Degraded"},
-		"being replaced": {change: func(f *facts) {
-			f.Scope.Pods = nil
-			f.Scope.Outdated = []string{"solo-0"}
+		"down": {
+			change: func(f *facts) { f.Scope.Pods = nil },
+			want:   "Starting | Degraded:Starting | InProgress | Degraded",
 		},
-			want: "Starting | Progressing:RolloutInProgress | InProgress | Progressing"},
-		"a restart waits for its window": {change: func(f *facts) {
-			f.Scope.Outdated = []string{"solo-0"}
-			f.Scope.Window.Scheduled = "not applied yet"
+		"being replaced": {
+			change: func(f *facts) {
+				f.Scope.Pods = nil
+				f.Scope.Outdated = []string{"solo-0"}
+			},
+			want: "Starting | Progressing:RolloutInProgress | InProgress | Progressing",
 		},
-			want: "Running | Ready | Current | Healthy"},
-		"its PVC is being deleted": {change: func(f *facts) {
-			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})
+		"a restart waits for its window": {
+			change: func(f *facts) {
+				f.Scope.Outdated = []string{"solo-0"}
+				f.Scope.Window.Scheduled = "not applied yet"
+			},
+			want: "Running | Ready | Current | Healthy",
 		},
-			want: "Running | Ready Degraded:VolumeLost | InProgress | Degraded"},
-		"its volume is full": {change: func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") }, want: "Running | Degraded:VolumeFull | InProgress | Degraded"},
-		"it does not start": {change: func(f *facts) {
-			f.Scope.Pods = nil
-			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Message: "it ends"})
-		}, want: "Failed | Degraded:ServerDoesNotStart | Failed | Degraded"},
+		"its PVC is being deleted": {
+			change: func(f *facts) {
+				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})
+			},
+			want: "Running | Ready Degraded:VolumeLost | InProgress | Degraded",
+		},
+		"its volume is full": {
+			change: func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") },
+			want:   "Running | Degraded:VolumeFull | InProgress | Degraded",
+		},
+		"it does not start": {
+			change: func(f *facts) {
+				f.Scope.Pods = nil
+				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Message: "it ends"})
+			},
+			want: "Failed | Degraded:ServerDoesNotStart | Failed | Degraded",
+		},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo", Namespace: "sales", Generation: 1}}
 		f := facts{Instance: i, Scope: scope.New(desired.For(i), i), Version: "16.0.1", Now: statustest.Now}
@@ -253,7 +364,8 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 			must(t, err)
 			u := &unstructured.Unstructured{Object: fields}
 			u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
-			if _, message, err := gitops.Argo(u); message != pending || meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionProgressing).Message != pending {
+			if _, message, err := gitops.Argo(u); message != pending ||
+				meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionProgressing).Message != pending {
 				t.Errorf("the change looks applied: %s, %v, %+v", message, err, i.Status.Conditions)
 			}
 		}

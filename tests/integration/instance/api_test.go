@@ -93,8 +93,9 @@ func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveLease(w, r)
 	case strings.HasSuffix(r.URL.Path, "/sqlserveravailabilitygroups/"+group) && r.Method == http.MethodGet:
 		_ = json.NewEncoder(w).Encode(map[string]any{
-			"apiVersion": "meta.k8s.io/v1", "kind": "PartialObjectMetadata",
-			"metadata": map[string]any{"name": group, "namespace": namespace, "uid": agUID},
+			"apiVersion": "meta.k8s.io/v1",
+			"kind":       "PartialObjectMetadata",
+			"metadata":   map[string]any{"name": group, "namespace": namespace, "uid": agUID},
 		})
 	default: // what the pod's Role does not allow
 		s.status(w, http.StatusForbidden, metav1.StatusReasonForbidden)
@@ -124,6 +125,9 @@ func (s *apiServer) serveLease(w http.ResponseWriter, r *http.Request) {
 func (s *apiServer) status(w http.ResponseWriter, code int, reason metav1.StatusReason) {
 	w.WriteHeader(code)
 	_ = json.NewEncoder(w).Encode(metav1.Status{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Reason: reason, Code: int32(code),
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
+		Status:   metav1.StatusFailure,
+		Reason:   reason,
+		Code:     int32(code),
 	})
 }

@@ -26,7 +26,10 @@ func TestManager_StartsAgainUnderAPasswordPolicy(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cfg.MSSQLConf = map[string]string{"passwordpolicy.passwordhistorylength": "8", "passwordpolicy.passwordminimumage": "1"}
+			cfg.MSSQLConf = map[string]string{
+				"passwordpolicy.passwordhistorylength": "8",
+				"passwordpolicy.passwordminimumage":    "1",
+			}
 			text, err := cfg.Encode()
 			if err != nil {
 				t.Fatal(err)
@@ -35,7 +38,10 @@ func TestManager_StartsAgainUnderAPasswordPolicy(t *testing.T) {
 			c.write("mssql/mssqlsim.env", "MSSQLSIM_READINGS="+readings+"\n")
 			for range 2 {
 				c.start()
-				c.eventually("the server is ready", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
+				c.eventually("the server is ready", func() bool {
+					code, _ := c.probe("/ready")
+					return code == http.StatusOK
+				})
 				if err := c.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 					t.Fatal(err)
 				}
@@ -59,7 +65,13 @@ func TestManager_SaysWhenTheServerRefusesItsCertificate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newContainer(t, 1)
-			cert, key, err := authority.Issue(certs.Leaf{CommonName: name, DNSNames: []string{replica}, Server: true, RSA: true, Validity: time.Hour}, time.Now())
+			cert, key, err := authority.Issue(certs.Leaf{
+				CommonName: name,
+				DNSNames:   []string{replica},
+				Server:     true,
+				RSA:        true,
+				Validity:   time.Hour,
+			}, time.Now())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -67,8 +79,12 @@ func TestManager_SaysWhenTheServerRefusesItsCertificate(t *testing.T) {
 			c.write("tls/tls.key", string(key))
 			c.write("mssql/mssqlsim.env", "MSSQLSIM_STRICT_CERTIFICATE=1\n")
 			c.start()
-			c.eventually("the server is ready", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
-			if said := strings.Contains(strings.Join(c.lines(), "\n"), "SQL Server rejected its certificate"); said != refused {
+			c.eventually("the server is ready", func() bool {
+				code, _ := c.probe("/ready")
+				return code == http.StatusOK
+			})
+			if said := strings.Contains(strings.Join(c.lines(), "\n"),
+				"SQL Server rejected its certificate"); said != refused {
 				t.Errorf("the manager said that the certificate was refused: %t", said)
 			}
 		})

@@ -24,7 +24,9 @@ func TestManager_ANewResourceHasAnotherEditionAndTheOldData(t *testing.T) {
 		if edition == "Developer" {
 			c.exec(conn, "CREATE DATABASE [orders]")
 		}
-		results, err := conn.Query(t.Context(), "SELECT name, CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition FROM sys.databases WHERE name = N'orders'")
+		results, err := conn.Query(t.Context(),
+			"SELECT name, CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition FROM sys.databases WHERE "+
+				"name = N'orders'")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,13 +43,17 @@ func TestManager_ANewResourceHasAnotherEditionAndTheOldData(t *testing.T) {
 // Microsoft's table of editions has two names that sqlservr itself refuses.
 func TestManager_StartsTheDeveloperEditionsOf2025(t *testing.T) {
 	t.Parallel()
-	for edition, want := range map[v1alpha1.Edition]string{"StandardDeveloper": "Standard Developer Edition", "EnterpriseDeveloper": "Developer Edition"} {
+	for edition, want := range map[v1alpha1.Edition]string{
+		"StandardDeveloper":   "Standard Developer Edition",
+		"EnterpriseDeveloper": "Developer Edition",
+	} {
 		t.Run(string(edition), func(t *testing.T) {
 			t.Parallel()
 			c := newContainer(t, 1)
 			c.env = []string{"MSSQLSIM_VERSION=2025"}
 			startEdition(t, c, edition, "u")
-			results, err := c.sessionOf("sa", saSecret).Query(t.Context(), "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition")
+			results, err := c.sessionOf("sa", saSecret).Query(t.Context(),
+				"SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -153,7 +153,8 @@ func (c *container) start() {
 	c.cmd = exec.Command(filepath.Join(bin, "kubectl-mssql"), "instance", "run", //nolint:gosec // built above
 		"--config", in("instance.json"), "--data-dir", in("mssql"), "--sqlservr", filepath.Join(bin, "sqlservr"),
 		"--sa-password-file", in("sa"), "--operator-password-file", in("operator"), "--tls-dir", in("tls"),
-		"--probe-address", "127.0.0.1:0", "--manager-address", "127.0.0.1:0", "--admin-port", "0", "--kubeconfig", in("kubeconfig"))
+		"--probe-address", "127.0.0.1:0", "--manager-address", "127.0.0.1:0", "--admin-port", "0", "--kubeconfig",
+		in("kubeconfig"))
 	c.cmd.Env = append(os.Environ(), "POD_NAME="+replica, "POD_NAMESPACE="+namespace, "POD_UID="+podUID,
 		"MSSQLSIM_ROOT="+in("mssql"), "MSSQLSIM_SERVER_NAME="+replica, "MSSQLSIM_DAC_PORT=0", "MSSQLSIM_WATCHDOG=Y")
 	c.cmd.Env = append(c.cmd.Env, c.env...)
@@ -279,7 +280,8 @@ func (c *container) sessionOf(user, password string) mssql.Conn {
 	ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
 	defer cancel()
 	conn, err := (&mssql.Dialer{}).Dial(ctx, fmt.Sprintf("127.0.0.1:%d", c.port), mssql.Login{
-		User: user, Password: func(context.Context) (string, error) { return password, nil },
+		User:     user,
+		Password: func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
 		c.t.Fatal(err)
@@ -322,7 +324,9 @@ func (c *container) primary() mssql.Conn {
 	c.t.Helper()
 	c.eventually("the server is ready", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
 	grant := ag.Authority{
-		AGUID: agUID, Epoch: 1, Holder: ag.Run{Replica: replica, PodUID: podUID, Nonce: c.nonce},
+		AGUID:     agUID,
+		Epoch:     1,
+		Holder:    ag.Run{Replica: replica, PodUID: podUID, Nonce: c.nonce},
 		Operation: &ag.Operation{ID: "1", Kind: ag.OperationBootstrap, Phase: ag.PhaseCreating, Target: replica},
 	}
 	c.api.put(c.t, grant)
@@ -331,8 +335,10 @@ func (c *container) primary() mssql.Conn {
 		tsql.CreateCertificate("c0", replica, time.Now().Add(-time.Hour), time.Now().AddDate(1, 0, 0)),
 		tsql.CreateEndpoint(tsql.Endpoint{Name: "mirroring", Port: freePort(c.t), Certificate: "c0"}),
 		tsql.CreateGroup(tsql.Group{
-			Name: group, External: true, Lease: 10 * time.Second,
-			First: tsql.Replica{Server: replica, URL: "TCP://localhost:5022", Mode: ag.ModeSynchronous},
+			Name:     group,
+			External: true,
+			Lease:    10 * time.Second,
+			First:    tsql.Replica{Server: replica, URL: "TCP://localhost:5022", Mode: ag.ModeSynchronous},
 		}, time.Time{}))
 	c.eventually("the server is PRIMARY", func() bool { r, _ := c.role(conn); return r == ag.RolePrimary })
 	now := c.api.record()
@@ -395,7 +401,10 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 	c.api.put(t, next)
 	renewed := c.api.renewed()
 	c.start()
-	c.eventually("the server is ready again", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
+	c.eventually("the server is ready again", func() bool {
+		code, _ := c.probe("/ready")
+		return code == http.StatusOK
+	})
 	if role, _ := c.role(c.session()); role != ag.RoleResolving {
 		t.Errorf("a restarted server is %s", role)
 	}
@@ -461,7 +470,10 @@ func TestManager_ServersEndEndsTheContainer(t *testing.T) {
 		t.Errorf("exit code %d", code)
 	}
 	c.start()
-	c.eventually("the server is ready again", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
+	c.eventually("the server is ready again", func() bool {
+		code, _ := c.probe("/ready")
+		return code == http.StatusOK
+	})
 	if role, _ := c.role(c.session()); role != ag.RoleResolving {
 		t.Errorf("a restarted server is %s", role)
 	}
@@ -493,7 +505,13 @@ func TestManager_HandsOverBeforeItStops(t *testing.T) {
 	before := c.api.renewed()
 	c.eventually("both leases are still renewed", func() bool { return c.api.renewed() > before+2 })
 	now := c.api.record()
-	now.Operation = &ag.Operation{ID: "2", Kind: ag.OperationHandover, Phase: ag.PhaseDemoting, From: replica, Target: "ag1-1"}
+	now.Operation = &ag.Operation{
+		ID:     "2",
+		Kind:   ag.OperationHandover,
+		Phase:  ag.PhaseDemoting,
+		From:   replica,
+		Target: "ag1-1",
+	}
 	c.api.put(t, now)
 	c.exec(conn, tsql.Offline(tsql.Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}))
 	c.eventually("the group is offline here", func() bool { r, _ := c.role(conn); return r == ag.RoleResolving })
@@ -524,15 +542,20 @@ func TestManager_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 		}
 		c.ended()
 		c.start()
-		c.eventually("the server is ready again", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
-		results, err := c.session().Query(t.Context(), "SELECT name, is_disabled FROM sys.server_principals WHERE sid = 0x01")
+		c.eventually("the server is ready again", func() bool {
+			code, _ := c.probe("/ready")
+			return code == http.StatusOK
+		})
+		results, err := c.session().Query(t.Context(),
+			"SELECT name, is_disabled FROM sys.server_principals WHERE sid = 0x01")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if row := results[0].Row(0); row.Text("name") != "boss" || !row.Bool("is_disabled") {
 			t.Errorf("after %s sa is %s, disabled: %t", signal, row.Text("name"), row.Bool("is_disabled"))
 		}
-		if log := strings.Join(c.lines(), "\n"); strings.Contains(log, "ManagerLoginFailed") || strings.Contains(log, "Login failed for user 'sa'") {
+		if log := strings.Join(c.lines(), "\n"); strings.Contains(log, "ManagerLoginFailed") ||
+			strings.Contains(log, "Login failed for user 'sa'") {
 			t.Errorf("the manager has asked for sa:\n%s", log)
 		}
 	}

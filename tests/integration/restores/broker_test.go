@@ -23,13 +23,19 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 		wasOff, sourceRuns, beside, test, want bool
 		note                                   string
 	}{
-		"a dropped database": {want: true}, "it was off": {wasOff: true}, "a copy to look at": {beside: true}, "a restore test": {test: true},
-		"beside its source": {sourceRuns: true, note: "NEW_BROKER"},
+		"a dropped database": {want: true},
+		"it was off":         {wasOff: true},
+		"a copy to look at":  {beside: true},
+		"a restore test":     {test: true},
+		"beside its source":  {sourceRuns: true, note: "NEW_BROKER"},
 	} {
 		for _, keeps := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", RESTORE keeps it: ", keeps), func(t *testing.T) {
 				t.Parallel()
-				w := &world{t: t, Rig: New(t, storetest.New(), func(r *engine.Readings) { r.RestoreKeepsBroker = keeps })}
+				w := &world{
+					t:   t,
+					Rig: New(t, storetest.New(), func(r *engine.Readings) { r.RestoreKeepsBroker = keeps }),
+				}
 				w.Config.RestoreTest = c.test
 				w.Create("orders")
 				if w.play("F"); c.wasOff {
@@ -43,7 +49,9 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 					task.Outcome = ag.RestoreOrdinary
 				}
 				notes := strings.Join(w.Restored(task).Notes, "\n")
-				if on := w.hasBroker(task.Name); on != c.want || !strings.Contains(notes, c.note) || (c.note == "" && notes != "") {
+				if on := w.hasBroker(task.Name); on != c.want ||
+					!strings.Contains(notes, c.note) ||
+					(c.note == "" && notes != "") {
 					t.Errorf("on: %t, notes: %s", on, notes)
 				}
 			})
@@ -59,7 +67,8 @@ func TestImport_TurnsServiceBrokerOnOrSaysThatItIsOff(t *testing.T) {
 		m.ship(name, "f")
 		task := importOf(name)
 		task.Import.EnableBroker = enable
-		if said := text(m.await(task, done)); m.hasBroker(name) != enable || strings.Contains(said, "--enable-broker") == enable {
+		if said := text(m.await(task, done)); m.hasBroker(name) != enable ||
+			strings.Contains(said, "--enable-broker") == enable {
 			t.Errorf("%s: %s", name, said)
 		}
 	}

@@ -17,7 +17,8 @@ func (w *world) grown(ask func() ag.TaskAnswer) (a ag.TaskAnswer, expansions int
 	w.t.Helper()
 	w.Until("the task ends", func() bool {
 		a = ask()
-		if size, was := w.Site.Awaited("data"), w.Disk.Limit.Load(); size > was.Total && strings.Contains(a.Step, "waiting for the operator to expand") {
+		if size, was := w.Site.Awaited("data"), w.Disk.Limit.Load(); size > was.Total &&
+			strings.Contains(a.Step, "waiting for the operator to expand") {
 			size += size / 4
 			w.Disk.Limit.Store(&spool.Space{Total: size, Free: was.Free + size - was.Total})
 			expansions++
@@ -40,7 +41,9 @@ func TestRestore_WaitsForAVolumeThatCanGrow(t *testing.T) {
 	w.Disk.MaxSize.Store(24 << 30)
 	wants(t, w.Restore(w.task(0, "orders")), ag.TaskRefused, "already has a database")
 	plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", Name: "copy"})
-	if err != nil || len(plan.Obstacles) > 0 || !strings.Contains(strings.Join(plan.Notes, ""), "first expands the volumes") {
+	if err != nil ||
+		len(plan.Obstacles) > 0 ||
+		!strings.Contains(strings.Join(plan.Notes, ""), "first expands the volumes") {
 		t.Errorf("%+v, %v", plan, err)
 	}
 	a, expansions := w.grown(func() ag.TaskAnswer { return w.Ask(w.task(0, "copy")) })

@@ -79,7 +79,8 @@ func (r reader) copy(m manifest) string {
 
 func (r reader) restore(name string, at time.Time) {
 	fill := func(statement int, m manifest) string {
-		text := strings.NewReplacer("<new name>", name, "<T>", at.UTC().Format("2006-01-02T15:04:05.000")).Replace(r.statements[statement])
+		text := strings.NewReplacer("<new name>", name, "<T>",
+			at.UTC().Format("2006-01-02T15:04:05.000")).Replace(r.statements[statement])
 		return regexp.MustCompile(`<\w+ backup>`).ReplaceAllStringFunc(text, func(string) string { return r.copy(m) })
 	}
 	// Steps 1 and 2. All backups have one epoch and one fork, so step 3 sets none aside.
@@ -97,7 +98,9 @@ func (r reader) restore(name string, at time.Time) {
 	var moves []string
 	const move = "MOVE N'<logical name>' TO N'<new file>'"
 	for i, row := range r.server.Run("%s", fill(0, full)) {
-		moves = append(moves, strings.NewReplacer("<logical name>", row.Text("LogicalName"), "<new file>", fmt.Sprintf("/var/opt/mssql/data/%s.%d", name, i)).Replace(move))
+		moves = append(moves, strings.NewReplacer(
+			"<logical name>", row.Text("LogicalName"), "<new file>", fmt.Sprintf("/var/opt/mssql/data/%s.%d", name, i),
+		).Replace(move))
 	}
 	r.server.Run("%s", strings.Replace(fill(1, full), move, strings.Join(moves, ", "), 1))
 
@@ -108,7 +111,9 @@ func (r reader) restore(name string, at time.Time) {
 
 	// Step 6.
 	for p := lsn(start.LastLSN); p.Cmp(lsn(last.LastLSN)) < 0; {
-		next := logs[slices.IndexFunc(logs, func(m manifest) bool { return lsn(m.FirstLSN).Cmp(p) <= 0 && p.Cmp(lsn(m.LastLSN)) < 0 })]
+		next := logs[slices.IndexFunc(logs, func(m manifest) bool {
+			return lsn(m.FirstLSN).Cmp(p) <= 0 && p.Cmp(lsn(m.LastLSN)) < 0
+		})]
 		if next.Finish.Before(at) {
 			r.server.Run("%s", fill(3, next))
 		} else {
@@ -126,7 +131,12 @@ func TestGuide_RestoresWithTheFilesAndTSQLAlone(t *testing.T) {
 	w := newWorld(t, "..L.D..L.L.F.L")
 	guide, _ := w.memory.Peek(ArchiveID + "/RESTORE.txt")
 	other := &world{Rig: New(t, storetest.New()), t: t}
-	r := reader{t: t, files: w.memory, server: other.Rig, statements: regexp.MustCompile(`(?m)^ +RESTORE .*;$`).FindAllString(string(guide), -1)}
+	r := reader{
+		t:          t,
+		files:      w.memory,
+		server:     other.Rig,
+		statements: regexp.MustCompile(`(?m)^ +RESTORE .*;$`).FindAllString(string(guide), -1),
+	}
 	if len(r.statements) != 6 {
 		t.Fatalf("the guide has other statements than this test follows: %q", r.statements)
 	}
@@ -158,8 +168,13 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 	source.Insert("orders", 3)
 	source.BackUp("orders", chain.Log)
 	source.Must(serverbackup.NewSaver(source.Server, serverbackup.Deps{
-		Epoch: func() int64 { return 0 }, ObjectOf: func(string) string { return "" }, Restores: func() (none ag.Restores) { return none },
-	}).Save(t.Context(), spool.Own{Remote: source.Remote, Policy: backup.Policy{Archive: ArchiveID, Recipient: key.Recipient().String()}}))
+		Epoch:    func() int64 { return 0 },
+		ObjectOf: func(string) string { return "" },
+		Restores: func() (none ag.Restores) { return none },
+	}).Save(t.Context(), spool.Own{
+		Remote: source.Remote,
+		Policy: backup.Policy{Archive: ArchiveID, Recipient: key.Recipient().String()},
+	}))
 
 	dir := t.TempDir()
 	source.Must(os.WriteFile(dir+"/recovery.key", []byte(key.String()+"\n"), 0o600))
@@ -174,7 +189,9 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 		t.Fatalf("the guide has other commands than this test follows: %q", steps)
 	}
 	shell := func(step int, thumbprint string) (string, error) {
-		line := strings.NewReplacer("<server file>", "server.json", "<key file>", "recovery.key", "<thumbprint>", thumbprint).Replace(steps[step])
+		line := strings.NewReplacer(
+			"<server file>", "server.json", "<key file>", "recovery.key", "<thumbprint>", thumbprint,
+		).Replace(steps[step])
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
@@ -184,9 +201,15 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 		t.Error("step a succeeds for a certificate that the archive lacks")
 	}
 
-	r := reader{t: t, files: files, server: other, statements: regexp.MustCompile(`(?m)^ +RESTORE .*;$`).FindAllString(string(guide), -1)}
+	r := reader{
+		t:          t,
+		files:      files,
+		server:     other,
+		statements: regexp.MustCompile(`(?m)^ +RESTORE .*;$`).FindAllString(string(guide), -1),
+	}
 	full := r.manifests("d")[0]
-	if _, err := other.Try("RESTORE DATABASE early FROM DISK = " + tsql.Literal(r.copy(full))); err == nil || !strings.Contains(err.Error(), "Cannot find server certificate") {
+	if _, err := other.Try("RESTORE DATABASE early FROM DISK = " + tsql.Literal(r.copy(full))); err == nil ||
+		!strings.Contains(err.Error(), "Cannot find server certificate") {
 		t.Fatalf("a restore without the certificate: %v", err)
 	}
 	other.Run("%s", strings.Replace(steps[2], "<new password>", "Sec0nd-Passw0rd", 1))

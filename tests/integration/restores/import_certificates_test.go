@@ -29,7 +29,8 @@ func newEncryptedMove(t *testing.T) *move {
 	for _, name := range []string{"first", "second"} {
 		c := m.certificate(name)
 		m.old.Exec(fmt.Sprintf(
-			"CREATE CERTIFICATE [%s] FROM BINARY = 0x%X WITH PRIVATE KEY (BINARY = 0x%X, DECRYPTION BY PASSWORD = N'%s')",
+			"CREATE CERTIFICATE [%s] FROM BINARY = 0x%X WITH PRIVATE KEY (BINARY = 0x%X, "+
+				"DECRYPTION BY PASSWORD = N'%s')",
 			name, c.Certificate, c.PrivateKey, certfiles.Password))
 	}
 
@@ -70,7 +71,10 @@ func (m *move) uploadWhole(owner string, names ...string) {
 	for i, name := range names {
 		content := m.old.Read(name)
 		size := int64(len(content))
-		u.Files = append(u.Files, uploads.File{File: upload.File{Name: name, Bytes: size}, Mark: upload.Mark{Received: size}})
+		u.Files = append(u.Files, uploads.File{
+			File: upload.File{Name: name, Bytes: size},
+			Mark: upload.Mark{Received: size},
+		})
 		m.Must(m.Disk.Write(u.Name(i), content))
 	}
 

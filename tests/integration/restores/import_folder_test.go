@@ -50,7 +50,8 @@ func (m *move) month(folder string, logsADay int) {
 			bytes = 100 << 10
 		}
 		for _, name := range names {
-			file := fmt.Sprintf("%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s.bak", name, word, time.Now().UTC().Add(offset+time.Hour).Format("20060102_150405"))
+			file := fmt.Sprintf("%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s.bak", name, word,
+				time.Now().UTC().Add(offset+time.Hour).Format("20060102_150405"))
 			m.old.BackUp(name, kind, file)
 			m.old.Inflate(file, bytes)
 			m.ship(folder, file)
@@ -104,7 +105,11 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 	for i, b := range []struct {
 		database, named string
 		kind            windows.Kind
-	}{{database: "HR", named: "HR", kind: windows.Full}, {database: "Shop", named: "Shop", kind: windows.Full}, {database: "Shop", named: "HR", kind: windows.Log}} {
+	}{
+		{database: "HR", named: "HR", kind: windows.Full},
+		{database: "Shop", named: "Shop", kind: windows.Full},
+		{database: "Shop", named: "HR", kind: windows.Log},
+	} {
 		file := b.named + time.Now().UTC().Add(time.Duration(i-1)*time.Hour).Format("_20060102_150405.bak")
 		m.old.Insert("Shop", i)
 		m.old.BackUp(b.database, b.kind, file)

@@ -74,8 +74,11 @@ func (m *move) ship(folder string, files ...string) {
 // importOf returns the task that imports a folder under its name.
 func importOf(folder string) ag.RestoreTask {
 	return ag.RestoreTask{
-		Identity: folder, Name: folder, Outcome: ag.RestoreOrdinary, Import: &ag.ImportTask{Path: folder},
-		Source: backup.Source{Store: &backup.Location{S3: &backup.S3{Bucket: "old"}}},
+		Identity: folder,
+		Name:     folder,
+		Outcome:  ag.RestoreOrdinary,
+		Import:   &ag.ImportTask{Path: folder},
+		Source:   backup.Source{Store: &backup.Location{S3: &backup.S3{Bucket: "old"}}},
 	}
 }
 
@@ -146,7 +149,8 @@ func eachFileChanged(t *testing.T, m *move, startHasHeader bool) {
 				m.says(m.await(importOf(name), done), `"file":"sub/w.dif"`)
 				m.has(name, m.rows-2)
 			case what == "missing":
-				m.says(m.await(importOf(name), refused), map[bool]string{true: "was written to 2 files", false: "a log backup is missing"}[i < 2])
+				m.says(m.await(importOf(name), refused),
+					map[bool]string{true: "was written to 2 files", false: "a log backup is missing"}[i < 2])
 				m.clean(name)
 			default:
 				m.says(m.await(importOf(name), map[string]string{"cut": failed, "stump": refused}[what]), "cut short")
@@ -154,7 +158,9 @@ func eachFileChanged(t *testing.T, m *move, startHasHeader bool) {
 			}
 		}
 	}
-	if owner := m.Run("SELECT SUSER_SNAME(owner_sid) AS owner FROM sys.databases WHERE name = N'doubled1'")[0].Text("owner"); owner != "sa" {
+	if owner := m.Run(
+		"SELECT SUSER_SNAME(owner_sid) AS owner FROM sys.databases WHERE name = N'doubled1'",
+	)[0].Text("owner"); owner != "sa" {
 		t.Errorf("the owner is %s", owner)
 	}
 }
@@ -200,21 +206,37 @@ func TestImport_ReportsAllObstaclesTogether(t *testing.T) {
 	m.ship("all", "f", "2")
 	m.Create("all")
 	m.Disk.Limit.Store(&spool.Space{Total: 1 << 20, Free: 10 << 10})
-	m.says(m.await(importOf("all"), refused), "already has a database all", "a log backup is missing", "SQL Server 17 wrote", "additionalCertificateSecretRefs", "the restore needs")
+	m.says(m.await(importOf("all"), refused), "already has a database all",
+		"a log backup is missing", "SQL Server 17 wrote", "additionalCertificateSecretRefs", "the restore needs")
 }
 
 func TestImport_NamesWhatLinuxLacks(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, windows.Options{Foreign: engine.Foreign{Containers: []engine.Container{{Name: "docs", Path: `F:\docs`, Kind: engine.Filestream}}}})
+	m := newMove(t, windows.Options{
+		Foreign: engine.Foreign{
+			Containers: []engine.Container{{Name: "docs", Path: `F:\docs`, Kind: engine.Filestream}},
+		},
+	})
 	m.backUp(windows.Full, "f")
 	m.ship("stream", "f")
 	m.says(m.await(importOf("stream"), done), "FILESTREAM or memory-optimized tables (docs)")
-	j := agops.Joining{Dial: m.DialSysadmin, Clock: clock.RealClock{}, Sysadmin: true, Say: func(string, int) {}, Task: ag.DatabaseTask{Name: "stream", Imported: true}}
+	j := agops.Joining{
+		Dial:     m.DialSysadmin,
+		Clock:    clock.RealClock{},
+		Sysadmin: true,
+		Say:      func(string, int) {},
+		Task:     ag.DatabaseTask{Name: "stream", Imported: true},
+	}
 	_, err := j.Run(t.Context())
 	m.Must(err)
-	m.says(ag.TaskAnswer{Differences: j.Differences}, "COMPATIBILITY_LEVEL = 160", "the collation is Latin1_General_CI_AS", "has a FILESTREAM filegroup")
+	m.says(ag.TaskAnswer{Differences: j.Differences}, "COMPATIBILITY_LEVEL = 160",
+		"the collation is Latin1_General_CI_AS", "has a FILESTREAM filegroup")
 
-	m.old = windows.Start(t, windows.Options{Foreign: engine.Foreign{Containers: []engine.Container{{Name: "words", Path: `F:\words`, Kind: engine.FullText}}}})
+	m.old = windows.Start(t, windows.Options{
+		Foreign: engine.Foreign{
+			Containers: []engine.Container{{Name: "words", Path: `F:\words`, Kind: engine.FullText}},
+		},
+	})
 	m.old.Sales()
 	m.ship("words", "Sales.bak")
 	m.says(m.await(importOf("words"), refused), "full-text catalogs (words)")
@@ -268,8 +290,11 @@ func TestImport_AFileThatCannotBeVerifiedWithoutItsCertificateIsNotCalledShort(t
 	m := newMove(t, windows.Options{})
 	other := newMove(t, windows.Options{})
 	other.Create("own")
-	other.Run("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'; CREATE CERTIFICATE c WITH SUBJECT = N'tde'")
-	other.Run("USE own; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE c; USE master")
+	other.Run(
+		"CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'; CREATE CERTIFICATE c WITH SUBJECT = N'tde'",
+	)
+	other.Run("USE own; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER " +
+		"CERTIFICATE c; USE master")
 	other.Run("ALTER DATABASE own SET ENCRYPTION ON")
 	other.Run("BACKUP DATABASE own TO DISK = N'%s' WITH NO_COMPRESSION", m.old.Path("f"))
 	m.ship("small", "f")
@@ -285,7 +310,14 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 	m.old.Inflate("f", 2*upload.HeadBytes)
 	content := m.old.Read("f")
 	send := func(size, received int) *uploads.Upload {
-		u := &uploads.Upload{ID: strings.Repeat("a", 32), Owner: "uid", Files: []uploads.File{{File: upload.File{Name: "My.bak", Bytes: int64(size)}, Mark: upload.Mark{Received: int64(received)}}}}
+		u := &uploads.Upload{
+			ID:    strings.Repeat("a", 32),
+			Owner: "uid",
+			Files: []uploads.File{{
+				File: upload.File{Name: "My.bak", Bytes: int64(size)},
+				Mark: upload.Mark{Received: int64(received)},
+			}},
+		}
 		index, err := json.Marshal(u)
 		m.Must(err)
 		m.Must(m.Disk.Prepare("upload-" + u.ID))
@@ -294,14 +326,23 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 		return u
 	}
 	m.Config.Group = "ag1"
-	task := ag.RestoreTask{Identity: "first", Name: "up", Outcome: ag.RestoreOrdinary, Import: &ag.ImportTask{Owner: "uid"}}
+	task := ag.RestoreTask{
+		Identity: "first",
+		Name:     "up",
+		Outcome:  ag.RestoreOrdinary,
+		Import:   &ag.ImportTask{Owner: "uid"},
+	}
 	for size, obstacles := range map[int]int{len(content): 0, 3 * upload.HeadBytes / 2: 1} {
-		if p, err := m.Importer.Plan(t.Context(), send(size, upload.HeadBytes), "", ""); err != nil || (p.Database == sales) != startHasHeader || (len(p.Obstacles) > 0) != (startHasHeader && obstacles > 0) {
+		if p, err := m.Importer.Plan(t.Context(), send(size, upload.HeadBytes), "", ""); err != nil ||
+			(p.Database == sales) != startHasHeader ||
+			(len(p.Obstacles) > 0) != (startHasHeader && obstacles > 0) {
 			t.Errorf("plan for %d bytes: %+v, %v", size, p, err)
 		}
 	}
 	// SQL Server cannot read so short a start, which says nothing about the whole file.
-	if p, err := m.Importer.Plan(t.Context(), send(len(content), 30), "", sales); err != nil || p.Database != "" || len(p.Obstacles) > 0 {
+	if p, err := m.Importer.Plan(t.Context(), send(len(content), 30), "", sales); err != nil ||
+		p.Database != "" ||
+		len(p.Obstacles) > 0 {
 		t.Errorf("plan for an unreadable start: %+v, %v", p, err)
 	}
 	m.await(task, `"awaitsFiles":true`)
@@ -326,21 +367,36 @@ func TestImport_WithTheCertificateOfItsSource(t *testing.T) {
 	long.Only(t, "it makes an RSA key")
 	t.Parallel()
 	m := newMove(t, windows.Options{})
-	m.old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'", "CREATE CERTIFICATE c WITH SUBJECT = N'backups'",
-		fmt.Sprintf("BACKUP CERTIFICATE c TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', ENCRYPTION BY PASSWORD = N'Key;Passw0rd')", m.old.Path("cer"), m.old.Path("pvk")))
+	m.old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'",
+		"CREATE CERTIFICATE c WITH SUBJECT = N'backups'",
+		fmt.Sprintf("BACKUP CERTIFICATE c TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', ENCRYPTION BY PASSWORD = "+
+			"N'Key;Passw0rd')", m.old.Path("cer"), m.old.Path("pvk")))
 	m.backUp(windows.Full+", ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = c)", "f")
 	m.ship("secret", "f")
 	task := importOf("secret")
 	m.says(m.await(task, refused), "lacks the certificate", `"reason":"`+string(backup.ObstacleCertificate))
 	// The plugin passes over this obstacle if it has a certificate, so there must be no other.
 	content := m.old.Read("f")
-	u := &uploads.Upload{ID: strings.Repeat("a", 32), Files: []uploads.File{{File: upload.File{Name: "f", Bytes: 2 * int64(len(content))}, Mark: upload.Mark{Received: int64(len(content))}}}}
+	u := &uploads.Upload{
+		ID: strings.Repeat("a", 32),
+		Files: []uploads.File{{
+			File: upload.File{Name: "f", Bytes: 2 * int64(len(content))},
+			Mark: upload.Mark{Received: int64(len(content))},
+		}},
+	}
 	m.Must(m.Disk.Prepare("upload-" + u.ID))
 	m.Must(m.Disk.Write(u.Name(0), content))
-	if p, err := m.Importer.Plan(t.Context(), u, "", sales); err != nil || p.Database != sales || len(p.Obstacles) != 1 || p.Obstacles[0].Reason != backup.ObstacleCertificate {
+	if p, err := m.Importer.Plan(t.Context(), u, "", sales); err != nil ||
+		p.Database != sales ||
+		len(p.Obstacles) != 1 ||
+		p.Obstacles[0].Reason != backup.ObstacleCertificate {
 		t.Errorf("plan for an upload: %+v, %v", p, err)
 	}
-	files := ag.CertificateTask{Certificate: m.old.Read("cer"), PrivateKey: m.old.Read("pvk"), Password: "Wrong;Passw0rd"}
+	files := ag.CertificateTask{
+		Certificate: m.old.Read("cer"),
+		PrivateKey:  m.old.Read("pvk"),
+		Password:    "Wrong;Passw0rd",
+	}
 	install := func(c mssql.Conn) error {
 		_, err := serverobjects.InstallCertificate(t.Context(), c, files)
 		return err
@@ -356,7 +412,8 @@ func TestImport_WithTheCertificateOfItsSource(t *testing.T) {
 	files.Prove = true
 	m.Must(m.Server.WithSysadmin(t.Context(), install))
 	files.Password = "Wrong;Passw0rd"
-	if err := m.Server.WithSysadmin(t.Context(), install); err == nil || !strings.Contains(err.Error(), "does not fit") {
+	if err := m.Server.WithSysadmin(t.Context(), install); err == nil ||
+		!strings.Contains(err.Error(), "does not fit") {
 		t.Errorf("the proof of a wrong password: %v", err)
 	}
 	task.Identity = "again"
@@ -425,7 +482,8 @@ func TestImport_FollowsUntilTheNamedLastBackup(t *testing.T) {
 	a := m.await(task, done)
 	m.says(a, `"complete":true`, `"file":"tail"`)
 	m.has("s", m.rows)
-	if access := m.Run("SELECT user_access FROM sys.databases WHERE name = N's'")[0].Int("user_access"); access != 0 || len(a.Restore.Notes) > 0 {
+	if access := m.Run("SELECT user_access FROM sys.databases WHERE name = N's'")[0].Int("user_access"); access != 0 ||
+		len(a.Restore.Notes) > 0 {
 		t.Errorf("user_access %d, notes %q", access, a.Restore.Notes)
 	}
 }
@@ -478,7 +536,8 @@ func TestImport_FollowsARenamedSource_AndNotItsCopy(t *testing.T) {
 	plain := importOf("s")
 	plain.Identity = "plain"
 	plain.Name = "plain"
-	choice := regexp.MustCompile(`(@\w+) from ` + regexp.QuoteMeta(windows.Name)).FindStringSubmatch(m.await(plain, refused).Restore.Obstacles[0].Message)
+	choice := regexp.MustCompile(`(@\w+) from ` +
+		regexp.QuoteMeta(windows.Name)).FindStringSubmatch(m.await(plain, refused).Restore.Obstacles[0].Message)
 	if choice == nil {
 		t.Fatal("the refusal does not offer the original")
 	}

@@ -23,7 +23,11 @@ func TestNamed_HasExactlyTheRowsOfItsBackup(t *testing.T) {
 	w.Must(w.Archive.PutNamed(t.Context(), "old", "r1", time.Now().Add(time.Hour), w.Sets[2:3]))
 	q, err := managerapi.ParsePlanQuery(managerapi.PlanQuery{Database: "orders", Backup: "old"}.Values())
 	w.Must(err)
-	if p, err := w.Plan(t.Context(), q); err != nil || p.Backup != "old" || p.LogFirst || p.Logs > 0 || len(p.Obstacles) > 0 {
+	if p, err := w.Plan(t.Context(), q); err != nil ||
+		p.Backup != "old" ||
+		p.LogFirst ||
+		p.Logs > 0 ||
+		len(p.Obstacles) > 0 {
 		t.Errorf("%+v, %v", p, err)
 	}
 	w.Restored(byName("old", "copy"))

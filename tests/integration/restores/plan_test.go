@@ -24,13 +24,24 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 	w.memory.ResetRequests()
 	get := func() *httptest.ResponseRecorder {
 		q, answer := managerapi.PlanQuery{Database: "orders", Name: "copy", At: w.moments[3]}, httptest.NewRecorder()
-		w.ServePlan(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, managerapi.PathRestorePlan+"?"+q.Values().Encode(), nil))
+		w.ServePlan(answer, httptest.NewRequestWithContext(
+			t.Context(), http.MethodGet, managerapi.PathRestorePlan+"?"+q.Values().Encode(), nil,
+		))
 		return answer
 	}
 	var p backup.RestorePlan
 	w.Must(json.Unmarshal(get().Body.Bytes(), &p))
-	if !p.Live || !p.LogFirst || !p.Until.Equal(w.moments[3]) || p.Logs != 1 || p.Differential.IsZero() || p.Bytes == 0 || p.EstimatedSeconds == 0 ||
-		p.Zone != "UTC" || len(p.Windows) != 1 || len(p.Obstacles) > 0 || !slices.Equal(p.Leftovers, []string{"ag1-2"}) {
+	if !p.Live ||
+		!p.LogFirst ||
+		!p.Until.Equal(w.moments[3]) ||
+		p.Logs != 1 ||
+		p.Differential.IsZero() ||
+		p.Bytes == 0 ||
+		p.EstimatedSeconds == 0 ||
+		p.Zone != "UTC" ||
+		len(p.Windows) != 1 ||
+		len(p.Obstacles) > 0 ||
+		!slices.Equal(p.Leftovers, []string{"ag1-2"}) {
 		t.Errorf("got %+v", p)
 	}
 	if !slices.Equal(before, w.memory.Keys()) || w.memory.Requests().Download > 0 {

@@ -32,13 +32,22 @@ func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 		event func(*world)
 		last  chain.Kind
 	}{
-		"a whole chain":        {event: func(*world) {}, last: chain.Log},
-		"a foreign log backup": {event: func(w *world) { w.Run("BACKUP LOG orders TO DISK = N'NUL'") }, last: chain.Full},
-		"a lost log backup":    {event: func(w *world) { w.play("L"); w.memory.Remove(w.key(1)) }, last: chain.Full},
-		"SIMPLE":               {event: func(w *world) { w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE"); w.play("F") }, last: chain.Full},
-		"SIMPLE and back": {event: func(w *world) {
-			w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE; ALTER DATABASE orders SET RECOVERY FULL")
-		}, last: chain.Full},
+		"a whole chain": {event: func(*world) {}, last: chain.Log},
+		"a foreign log backup": {
+			event: func(w *world) { w.Run("BACKUP LOG orders TO DISK = N'NUL'") },
+			last:  chain.Full,
+		},
+		"a lost log backup": {event: func(w *world) { w.play("L"); w.memory.Remove(w.key(1)) }, last: chain.Full},
+		"SIMPLE": {
+			event: func(w *world) { w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE"); w.play("F") },
+			last:  chain.Full,
+		},
+		"SIMPLE and back": {
+			event: func(w *world) {
+				w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE; ALTER DATABASE orders SET RECOVERY FULL")
+			},
+			last: chain.Full,
+		},
 		"another database": {event: (*world).rename, last: chain.Full},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -47,7 +56,8 @@ func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 			c.event(w)
 			w.play(".")
 			w.Restored(latest("orders"))
-			if got, want, last := w.Rows("copy"), w.Rows("orders"), w.Sets[len(w.Sets)-1].Kind; !slices.Equal(got, want) || last != c.last {
+			if got, want, last := w.Rows("copy"), w.Rows("orders"),
+				w.Sets[len(w.Sets)-1].Kind; !slices.Equal(got, want) || last != c.last {
 				t.Errorf("got the rows %v from a %s backup, want %v from a %s backup", got, last, want, c.last)
 			}
 		})
@@ -89,7 +99,9 @@ func TestPlan_FindsANameInAnotherLetterCase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L")
 	w.Drop("orders")
-	if p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "ORDERS"}); err != nil || p.Database != "orders" || len(p.Obstacles) > 0 {
+	if p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "ORDERS"}); err != nil ||
+		p.Database != "orders" ||
+		len(p.Obstacles) > 0 {
 		t.Errorf("got %+v, %v", p, err)
 	}
 }

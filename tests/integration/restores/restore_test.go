@@ -71,8 +71,12 @@ func (w *world) has(name string, row int) {
 func (w *world) clean(name string) {
 	w.t.Helper()
 	folders, err := w.Disk.List("")
-	if d := w.Run("%s", tsql.DatabaseFacts(name)); len(d) > 0 || len(folders) > 0 || err != nil || w.Objects.Get().Restores.Names().Has(name) {
-		w.t.Errorf("of %s are left: %d databases, in the spool %v (%v), notes %+v", name, len(d), folders, err, w.Objects.Get().Restores.Names())
+	if d := w.Run("%s", tsql.DatabaseFacts(name)); len(d) > 0 ||
+		len(folders) > 0 ||
+		err != nil ||
+		w.Objects.Get().Restores.Names().Has(name) {
+		w.t.Errorf("of %s are left: %d databases, in the spool %v (%v), notes %+v",
+			name, len(d), folders, err, w.Objects.Get().Restores.Names())
 	}
 }
 
@@ -120,7 +124,9 @@ func TestRestore_HasWhatWasCommittedAtTheMoment(t *testing.T) {
 	w := newWorld(t, "..L.L.D..L.F.L..")
 	for row := range w.moments {
 		name := fmt.Sprint("orders_", row)
-		if report := w.Restored(w.task(row, name)); !report.Until.Equal(w.moments[row]) || report.Bytes != report.TotalBytes || len(report.Notes) > 0 {
+		if report := w.Restored(w.task(row, name)); !report.Until.Equal(w.moments[row]) ||
+			report.Bytes != report.TotalBytes ||
+			len(report.Notes) > 0 {
 			t.Errorf("%s: %+v", name, report)
 		}
 		w.has(name, row)
@@ -139,7 +145,11 @@ func TestRestore_TakesAnyName(t *testing.T) {
 	r.Create(source)
 	r.BackUp(source, chain.Full)
 	r.Insert(source, 7)
-	for _, name := range []string{"a]; DROP DATABASE x --'/..", "a]; DROP DATABASE x --'/._", strings.Repeat("é", 128)} {
+	for _, name := range []string{
+		"a]; DROP DATABASE x --'/..",
+		"a]; DROP DATABASE x --'/._",
+		strings.Repeat("é", 128),
+	} {
 		r.Restored(Task(source, time.Time{}, name, ag.RestoreBeside))
 		if got := r.Rows(name); !slices.Equal(got, []int{7}) {
 			t.Errorf("%s has %v", name, got)
@@ -153,26 +163,41 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 	w.Run("ALTER DATABASE orders SET TRUSTWORTHY ON; ALTER DATABASE orders SET DB_CHAINING ON")
 	w.play(".F.L")
 	state := func(name string) string {
-		row := w.Run("SELECT state_desc, recovery_model_desc, is_trustworthy_on, is_db_chaining_on, SUSER_SNAME(owner_sid) AS o FROM sys.databases WHERE name = N'%s'", name)[0]
+		row := w.Run("SELECT state_desc, recovery_model_desc, is_trustworthy_on, is_db_chaining_on, "+
+			"SUSER_SNAME(owner_sid) AS o FROM sys.databases WHERE name = N'%s'", name)[0]
 		if row.Text("state_desc") != "ONLINE" {
 			return row.Text("state_desc")
 		}
-		return fmt.Sprintln(row.Text("recovery_model_desc"), row.Text("o"), row.Bool("is_trustworthy_on"), row.Bool("is_db_chaining_on"), len(w.Run("%s", tsql.IsRestoredCopy(name))))
+		return fmt.Sprintln(
+			row.Text("recovery_model_desc"),
+			row.Text("o"),
+			row.Bool("is_trustworthy_on"),
+			row.Bool("is_db_chaining_on"),
+			len(w.Run("%s", tsql.IsRestoredCopy(name))),
+		)
 	}
-	for outcome, want := range map[ag.RestoreOutcome]string{ag.RestoreBeside: "SIMPLE sa false false 1\n", ag.RestoreOrdinary: "FULL sa false false 0\n", ag.RestoreCopy: "RESTORING"} {
+	for outcome, want := range map[ag.RestoreOutcome]string{
+		ag.RestoreBeside:   "SIMPLE sa false false 1\n",
+		ag.RestoreOrdinary: "FULL sa false false 0\n",
+		ag.RestoreCopy:     "RESTORING",
+	} {
 		w.Restored(Task("orders", w.moments[1], string(outcome), outcome))
 		if got := state(string(outcome)); got != want {
 			t.Errorf("%s is %q, want %q", outcome, got, want)
 		}
 	}
-	if got := w.Objects.Get().Restores.Names(); !slices.Equal(got.Beside, []string{"Beside"}) || !slices.Equal(got.Running, []string{"Copy"}) {
+	if got := w.Objects.Get().Restores.Names(); !slices.Equal(got.Beside, []string{"Beside"}) ||
+		!slices.Equal(got.Running, []string{"Copy"}) {
 		t.Errorf("the manager reports %+v", got)
 	}
 	if beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true}); !beside || err != nil {
 		t.Errorf("with joinMode Manual: beside %v, %v", beside, err)
 	}
 	beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true, Agreed: true})
-	if got := state("Beside"); beside || err != nil || got != "FULL sa false false 0\n" || w.Objects.Get().Restores.Names().Has("Beside") {
+	if got := state("Beside"); beside ||
+		err != nil ||
+		got != "FULL sa false false 0\n" ||
+		w.Objects.Get().Restores.Names().Has("Beside") {
 		t.Errorf("after a person has added it: beside %v, %v, %s", beside, err, got)
 	}
 }
@@ -180,10 +205,12 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 func TestRestore_RunsNoTriggerOfTheBackupAsSysadmin(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "")
-	w.Run("USE orders; EXEC (N'CREATE TRIGGER audit ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS CREATE LOGIN gained WITH PASSWORD = N''Gained;Passw0rd'''); USE master")
+	w.Run("USE orders; EXEC (N'CREATE TRIGGER audit ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS CREATE LOGIN " +
+		"gained WITH PASSWORD = N''Gained;Passw0rd'''); USE master")
 	w.play(".F.L")
 	report := w.Restored(w.task(1, "copy"))
-	if len(w.Run("SELECT 1 FROM sys.server_principals WHERE name = N'gained'")) > 0 || !strings.Contains(strings.Join(report.Notes, "\n"), "DDL trigger audit") {
+	if len(w.Run("SELECT 1 FROM sys.server_principals WHERE name = N'gained'")) > 0 ||
+		!strings.Contains(strings.Join(report.Notes, "\n"), "DDL trigger audit") {
 		t.Errorf("the trigger ran, or is not named in %q", report.Notes)
 	}
 	w.has("copy", 1)
@@ -195,7 +222,8 @@ func TestRestore_GivesNoCopyOfASystemDatabase(t *testing.T) {
 	w := newWorld(t, "")
 	w.BackUp("msdb", chain.Full)
 	for i, name := range []string{"msdb", "MSDB", "master"} {
-		wants(t, w.Restore(Task(name, time.Time{}, "copy"+strconv.Itoa(i), ag.RestoreBeside)), ag.TaskRefused, "is a system database", "RESTORE.txt")
+		wants(t, w.Restore(Task(name, time.Time{}, "copy"+strconv.Itoa(i), ag.RestoreBeside)), ag.TaskRefused,
+			"is a system database", "RESTORE.txt")
 	}
 }
 
@@ -213,7 +241,11 @@ func TestRestore_NamesEachFileThatIsMissingCutOrDamaged(t *testing.T) {
 			text  string
 		}{
 			"missing": {spoil: func() { w.memory.Remove(key) }, state: ag.TaskRefused, text: "does not exist"},
-			"cut":     {spoil: func() { w.memory.Poke(key, whole[:len(whole)-1]) }, state: ag.TaskRefused, text: "bytes"},
+			"cut": {
+				spoil: func() { w.memory.Poke(key, whole[:len(whole)-1]) },
+				state: ag.TaskRefused,
+				text:  "bytes",
+			},
 			"damaged": {spoil: func() { w.memory.Poke(key, damaged) }, state: ag.TaskFailed, text: "SHA-256"},
 		} {
 			x.spoil()
@@ -270,7 +302,8 @@ func TestRestore_NeverSettlesForLessThanThePlan(t *testing.T) {
 	w.Drop("orders")
 	whole, _ := w.memory.Peek(w.key(2))
 	w.memory.Poke(w.key(2), make([]byte, len(whole)))
-	wants(t, w.Restore(Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)), ag.TaskFailed, w.key(2), "the latest restorable time is")
+	wants(t, w.Restore(Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)), ag.TaskFailed, w.key(2),
+		"the latest restorable time is")
 	w.clean("orders")
 }
 
@@ -280,7 +313,8 @@ func TestRestore_ContinuesAfterARestart(t *testing.T) {
 	task := w.task(3, "copy")
 	release := w.hold(3)
 	w.reach(task, 3)
-	if _, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "copy"}); err == nil || !strings.Contains(err.Error(), "is being restored") {
+	if _, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "copy"}); err == nil ||
+		!strings.Contains(err.Error(), "is being restored") {
 		t.Errorf("a task that joins it gets %v", err)
 	}
 	w.Stop()
@@ -309,7 +343,8 @@ func TestRestore_StartsAgainAfterAnInterruptedFullBackup(t *testing.T) {
 	w.Run("EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'100000'")
 	task := w.task(0, "copy")
 	w.Until("the full backup is being restored", func() bool {
-		return w.Ask(task).State == ag.TaskRunning && len(w.Run("SELECT 1 FROM sys.dm_exec_requests WHERE command = N'RESTORE DATABASE'")) > 0
+		return w.Ask(task).State == ag.TaskRunning &&
+			len(w.Run("SELECT 1 FROM sys.dm_exec_requests WHERE command = N'RESTORE DATABASE'")) > 0
 	})
 	w.Stop()
 	w.Node.Kill()
@@ -347,12 +382,14 @@ func TestRestore_NeverTouchesADatabaseThatItDidNotCreate(t *testing.T) {
 	wants(t, w.Restore(w.task(0, "ORDERS")), ag.TaskRefused, "never overwrites")
 	w.has("orders", 1)
 
-	// SQL Server itself lets a full backup overwrite a RESTORING database of the same family, and continues one with any log.
+	// SQL Server itself lets a full backup overwrite a RESTORING database of the same family, and
+	// continues one with any log.
 	file := t.TempDir() + "/own.bak"
 	w.Run("BACKUP DATABASE orders TO DISK = N'%s' WITH COPY_ONLY", file)
 	logical := w.Run("%s", tsql.BackupFiles([]string{file}, 0))
 	ownRestore := func(name string) {
-		w.Run("RESTORE DATABASE %[1]s FROM DISK = N'%[2]s' WITH NORECOVERY, MOVE N'%[3]s' TO N'/d/%[1]s.mdf', MOVE N'%[4]s' TO N'/d/%[1]s.ldf'",
+		w.Run("RESTORE DATABASE %[1]s FROM DISK = N'%[2]s' WITH NORECOVERY, MOVE N'%[3]s' TO N'/d/%[1]s.mdf', "+
+			"MOVE N'%[4]s' TO N'/d/%[1]s.ldf'",
 			name, file, logical[0].Text(tsql.FileLogical), logical[1].Text(tsql.FileLogical))
 	}
 	for name, set := range map[string]int{"before": 0, "midway": 2} {
@@ -381,11 +418,14 @@ func TestRestore_ReportsAllObstaclesTogether(t *testing.T) {
 	w := newWorld(t, ".L")
 	w.Disk.Limit.Store(&spool.Space{Total: 1 << 30, Free: 1 << 20})
 	w.Others = []objectsync.Elsewhere{{Replica: "ag1-1", PeerDatabase: ag.PeerDatabase{Name: "copy", Opens: true}}}
-	wants(t, w.Restore(w.task(0, "copy")), ag.TaskRefused, "ag1-1 has a database copy", "1.0MB are free", "kubectl mssql resize ag1")
+	wants(t, w.Restore(w.task(0, "copy")), ag.TaskRefused, "ag1-1 has a database copy",
+		"1.0MB are free", "kubectl mssql resize ag1")
 	w.Others = nil
 	wants(t, w.Restore(Task("order", time.Time{}, "a", ag.RestoreBeside)), ag.TaskRefused, "it has: orders")
-	wants(t, w.Restore(Task("orders", time.Now().Add(time.Hour), "b", ag.RestoreBeside)), ag.TaskRefused, "in the future")
-	wants(t, w.Restore(Task("orders", time.Now().Add(-time.Hour), "c", ag.RestoreBeside)), ag.TaskRefused, "the earliest restorable time is")
+	wants(t, w.Restore(Task("orders", time.Now().Add(time.Hour), "b", ag.RestoreBeside)), ag.TaskRefused,
+		"in the future")
+	wants(t, w.Restore(Task("orders", time.Now().Add(-time.Hour), "c", ag.RestoreBeside)), ag.TaskRefused,
+		"the earliest restorable time is")
 	foreign := w.task(0, "d")
 	foreign.Source.Archive = "prod-aaaaaa"
 	wants(t, w.Restore(foreign), ag.TaskRefused, "not an archive of this server")

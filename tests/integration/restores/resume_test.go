@@ -17,7 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
 
-// halfway leaves of the first download of one object what that of a large file leaves, because simulated backups are small.
+// halfway leaves of the first download of one object what that of a large file leaves, because simulated
+// backups are small.
 type halfway struct {
 	spool.Mover
 	key            string
@@ -28,7 +29,9 @@ func (h *halfway) Download(ctx context.Context, object chain.File, path string, 
 	partial := path + transfer.PartialSuffix
 	journal := path + transfer.JournalSuffix
 	if object.Key == h.key && !h.begun.Load() {
-		err := errors.Join(os.WriteFile(journal, nil, 0o600), os.WriteFile(partial, nil, 0o600), os.Truncate(partial, 4<<30))
+		err := errors.Join(
+			os.WriteFile(journal, nil, 0o600), os.WriteFile(partial, nil, 0o600), os.Truncate(partial, 4<<30),
+		)
 		h.begun.Store(err == nil)
 		<-ctx.Done()
 	} else if object.Key == h.key {
@@ -92,7 +95,9 @@ func TestImport_KeepsItsDownloadOverARestart(t *testing.T) {
 	h := &halfway{Mover: m.Remote.Mover, key: "in/full.bak"}
 	m.Remote.Mover = h
 	m.memory.Poke(h.key, make([]byte, store.PartBytes+1))
-	m.Until("the download has begun", func() bool { return m.Importer.Ask(importOf("in")).State != ag.TaskRunning || h.begun.Load() })
+	m.Until("the download has begun", func() bool {
+		return m.Importer.Ask(importOf("in")).State != ag.TaskRunning || h.begun.Load()
+	})
 	m.Stop()
 	m.Disk.Limit.Store(&spool.Space{Total: 5 << 30, Free: 1 << 20})
 	m.Start()

@@ -83,11 +83,14 @@ func New(t testing.TB, s store.Store, readings ...func(*engine.Readings)) *Rig {
 		t.Skip("starts a server")
 	}
 	r := &Rig{T: t, dir: t.TempDir(), Remote: spool.InProcess(s)}
-	r.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) {
-		for _, change := range readings {
-			change(&c.Engine.Readings)
-		}
-	}}).Nodes[0]
+	r.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Name: "ag1",
+		Change: func(_ int, c *simserver.Config) {
+			for _, change := range readings {
+				change(&c.Engine.Readings)
+			}
+		},
+	}).Nodes[0]
 	r.Disk = &Disk{Directory: spool.Directory(r.dir + "/spool")}
 	var err error
 	r.Archive, err = archive.Create(t.Context(), s, archive.Info{ID: ArchiveID})
@@ -176,11 +179,15 @@ func (r *Rig) Run(format string, args ...any) []mssql.Row {
 // Create creates a database in FULL recovery with the table t.
 func (r *Rig) Create(name string) {
 	r.T.Helper()
-	r.Run("%s", tsql.CreateDatabase("", name, tsql.NewDatabase{DataFolder: "/var/opt/mssql/data", LogFolder: "/var/opt/mssql/data"}))
+	r.Run("%s", tsql.CreateDatabase("", name, tsql.NewDatabase{
+		DataFolder: "/var/opt/mssql/data",
+		LogFolder:  "/var/opt/mssql/data",
+	}))
 	r.Run("ALTER DATABASE %[1]s SET RECOVERY FULL; CREATE TABLE %[1]s.dbo.t (v int)", tsql.Ident(name))
 }
 
-// Drop drops a database, if it exists. It tries again, because the server notices only a moment later that a session has closed.
+// Drop drops a database, if it exists. It tries again, because the server notices only a moment later
+// that a session has closed.
 func (r *Rig) Drop(name string) {
 	r.T.Helper()
 
@@ -224,15 +231,24 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 	s := chain.Set{ID: archive.NewSetID(), Kind: kind, Database: name, Start: time.Now()}
 	file := r.dir + "/" + s.ID
 	defer func() { _ = os.Remove(file) }()
-	rows, err := r.Try(tsql.TakeBackup(tsql.Backup{Database: name, File: file, ID: s.ID, Log: kind == chain.Log, Differential: kind == chain.Differential, Certificate: r.Certificate}) + tsql.BackupRecord(s.ID))
+	rows, err := r.Try(tsql.TakeBackup(tsql.Backup{
+		Database:     name,
+		File:         file,
+		ID:           s.ID,
+		Log:          kind == chain.Log,
+		Differential: kind == chain.Differential,
+		Certificate:  r.Certificate,
+	}) + tsql.BackupRecord(s.ID))
 	if err != nil {
 		return s, err
 	}
 	row := rows[0]
 	s.End = s.Start
 	s.Finish = time.Now().Add(time.Millisecond)
-	s.Family, s.SetGUID, s.BaseGUID = row.Text("FamilyGUID"), row.Text("BackupSetGUID"), row.Text("DifferentialBaseGUID")
-	s.FirstFork, s.LastFork, s.RecoveryModel = row.Text("FirstRecoveryForkID"), row.Text("RecoveryForkID"), row.Text("RecoveryModel")
+	s.Family, s.SetGUID, s.BaseGUID = row.Text("FamilyGUID"), row.Text("BackupSetGUID"),
+		row.Text("DifferentialBaseGUID")
+	s.FirstFork, s.LastFork, s.RecoveryModel = row.Text("FirstRecoveryForkID"), row.Text("RecoveryForkID"),
+		row.Text("RecoveryModel")
 	s.FirstLSN, _ = chain.ParseLSN(row.Text("FirstLSN"))
 	s.LastLSN, _ = chain.ParseLSN(row.Text("LastLSN"))
 	s.RawBytes, s.Broker = row.Int("BackupSize"), new(row.Bool(tsql.BrokerOn))
@@ -253,7 +269,12 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 
 // Task returns the task that restores a database under a name. The name is also its identity.
 func Task(database string, at time.Time, name string, outcome ag.RestoreOutcome) ag.RestoreTask {
-	return ag.RestoreTask{Identity: name, Name: name, Outcome: outcome, Source: backup.Source{Database: database, At: at}}
+	return ag.RestoreTask{
+		Identity: name,
+		Name:     name,
+		Outcome:  outcome,
+		Source:   backup.Source{Database: database, At: at},
+	}
 }
 
 // Until waits for a condition.

@@ -22,7 +22,8 @@ func TestRow01FreshGroupWithoutDatabaseIsNotHealthy(t *testing.T) {
 	for _, n := range []*node{a, b, d} {
 		r := a.state(n)
 		if r.SynchronizationDesc.V != "NOT_HEALTHY" || r.ConnectedState.V != 1 || r.RecoveryHealth.OK {
-			t.Errorf("%s: %s, connected %d, recovery %v", n.name, r.SynchronizationDesc.V, r.ConnectedState.V, r.RecoveryHealth)
+			t.Errorf("%s: %s, connected %d, recovery %v",
+				n.name, r.SynchronizationDesc.V, r.ConnectedState.V, r.RecoveryHealth)
 		}
 	}
 }
@@ -48,7 +49,9 @@ func TestRow03AResetClearsTheKey(t *testing.T) {
 	_, _, b, _ := trio(t, external())
 	s := b.sa()
 	s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-		return errors.Join(in.SetSessionContext(now, id, "external_cluster", "yes", false, false), in.ResetSession(now, id))
+		return errors.Join(
+			in.SetSessionContext(now, id, "external_cluster", "yes", false, false), in.ResetSession(now, id),
+		)
 	})
 	err := s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.Failover(now, id, "ag", false)
@@ -224,8 +227,11 @@ func TestRow13AnExpiredLeaseFencesThePrimary(t *testing.T) {
 	c.run(49 * time.Second)
 	s.mustInsert("db", 2)
 	c.run(2 * time.Second)
-	if st := a.state(a); a.role("ag") != 1 || st.OperationalStateDesc.V != "ONLINE" || st.WriteLeaseRemainingTicks.V != 0 {
-		t.Fatalf("after the lease: role %d, %s, %d left", a.role("ag"), st.OperationalStateDesc.V, st.WriteLeaseRemainingTicks.V)
+	if st := a.state(a); a.role("ag") != 1 ||
+		st.OperationalStateDesc.V != "ONLINE" ||
+		st.WriteLeaseRemainingTicks.V != 0 {
+		t.Fatalf("after the lease: role %d, %s, %d left",
+			a.role("ag"), st.OperationalStateDesc.V, st.WriteLeaseRemainingTicks.V)
 	}
 	_, err := s.insert("db", 3)
 	wantNumber(t, "a write", err, 988)
@@ -430,12 +436,14 @@ func TestRow21AddDatabaseChecksRecoveryModelAndBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantNumber(t, "again", add(), 35244)
-	wantNumber(t, "unknown", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.AddDatabase(now, id, "ag", []string{"nope"})
-	}), 35238)
-	wantNumber(t, "DROP DATABASE", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.DropDatabase(now, id, "x")
-	}), 3752)
+	wantNumber(t, "unknown",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return in.AddDatabase(now, id, "ag", []string{"nope"})
+		}), 35238)
+	wantNumber(t, "DROP DATABASE",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return in.DropDatabase(now, id, "x")
+		}), 3752)
 }
 
 func TestRow22SeedingNeedsTheGrant(t *testing.T) {
@@ -445,8 +453,11 @@ func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 	b := c.add("b")
 	c.endpoints(a, b)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+			Name:     "ag",
+			Options:  external(),
+			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)},
+		})
 	})
 	b.join()
 	c.until("b SECONDARY", 10*time.Second, func() bool { return b.role("ag") == 2 })
@@ -458,7 +469,9 @@ func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 		return in.AddDatabase(now, id, "ag", []string{"db"})
 	})
 	c.run(20 * time.Second)
-	if !slices.ContainsFunc(b.lines, func(l string) bool { return strings.Contains(l, "has not been granted permission to create databases") }) {
+	if !slices.ContainsFunc(b.lines, func(l string) bool {
+		return strings.Contains(l, "has not been granted permission to create databases")
+	}) {
 		t.Fatal("19506 is not in b's log")
 	}
 	if n := len(b.seeding()); n != 0 {
@@ -523,7 +536,8 @@ func TestRow24AnExpiredCertificateKeepsLinksAndRefusesNewOnes(t *testing.T) {
 	c, a, b, _ := trio(t, external())
 	for _, n := range c.nodes {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-			return in.Fault(now, id, "clock", map[string]string{"offset": "9000h"}) // beyond the year of the default life
+			// beyond the year of the default life
+			return in.Fault(now, id, "clock", map[string]string{"offset": "9000h"})
 		})
 	}
 	c.run(30 * time.Second)
@@ -546,7 +560,11 @@ func TestRow25SecondCreateAndJoin(t *testing.T) {
 	t.Parallel()
 	_, a, b, _ := trio(t, external())
 	err := a.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "AG", Options: external(), Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit)}})
+		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+			Name:     "AG",
+			Options:  external(),
+			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit)},
+		})
 	})
 	wantNumber(t, "CREATE", err, 41106)
 	err = b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -576,7 +594,9 @@ func TestRow26Diagnostics(t *testing.T) {
 				t.Errorf("%s: state %d", r.ComponentName, r.State)
 			}
 		}
-		if want := []string{"system", "resource", "query_processing", "io_subsystem", "events", "ag"}; !slices.Equal(names, want) {
+		if want := []string{
+			"system", "resource", "query_processing", "io_subsystem", "events", "ag",
+		}; !slices.Equal(names, want) {
 			t.Fatalf("components %v", names)
 		}
 	})
@@ -606,8 +626,16 @@ func TestRow28ALoginWithoutRightsSeesNoGroup(t *testing.T) {
 	})
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		return errors.Join(
-			in.GrantPermission(now, id, engine.GrantSpec{Permissions: []string{"ALTER", "CONTROL", "VIEW DEFINITION"}, Class: engine.ClassGroup, Object: "ag", To: []string{"mon"}}),
-			in.GrantPermission(now, id, engine.GrantSpec{Permissions: []string{"VIEW SERVER STATE"}, To: []string{"mon"}}))
+			in.GrantPermission(now, id, engine.GrantSpec{
+				Permissions: []string{"ALTER", "CONTROL", "VIEW DEFINITION"},
+				Class:       engine.ClassGroup,
+				Object:      "ag",
+				To:          []string{"mon"},
+			}),
+			in.GrantPermission(now, id, engine.GrantSpec{
+				Permissions: []string{"VIEW SERVER STATE"},
+				To:          []string{"mon"},
+			}))
 	})
 	a.do(a.run, func(in *engine.Instance) {
 		if rows := in.AvailabilityGroups(a.c.now, m); len(rows) != 1 {
@@ -645,8 +673,8 @@ func TestForceLeavesWhatAPersonHasSuspended(t *testing.T) {
 	c.until("the other copy", time.Minute, func() bool { return b.sync(d) == "SYNCHRONIZED" })
 }
 
-// A recovery fork belongs to one database. With one GUID for all, the backups of a database and of its restored copy would seem
-// to continue each other.
+// A recovery fork belongs to one database. With one GUID for all, the backups of a database and of its restored copy
+// would seem to continue each other.
 func TestForceGivesEachDatabaseItsOwnRecoveryFork(t *testing.T) {
 	t.Parallel()
 	c, a, b, _ := trio(t, external())

@@ -110,7 +110,14 @@ func (a Agent) clone() Agent {
 // newAgent has the categories of a new msdb that jobs use.
 func newAgent() Agent {
 	a := Agent{NextID: 100, NextHistory: 1}
-	for i, n := range []string{"[Uncategorized (Local)]", "Jobs from MSX", "Database Maintenance", "[Uncategorized]", "Database Engine Tuning Advisor", "Data Collector"} {
+	for i, n := range []string{
+		"[Uncategorized (Local)]",
+		"Jobs from MSX",
+		"Database Maintenance",
+		"[Uncategorized]",
+		"Database Engine Tuning Advisor",
+		"Data Collector",
+	} {
 		id := i
 		if n == "[Uncategorized]" {
 			continue
@@ -153,7 +160,8 @@ func (in *Instance) ReadAgent(now time.Time, id SessionID, object string) (*Agen
 		if strings.HasPrefix(object, "sp_") {
 			right = "EXECUTE"
 		}
-		return nil, msg(229, 14, 5, "The %s permission was denied on the object '%s', database 'msdb', schema 'dbo'.", right, object)
+		return nil, msg(229, 14, 5, "The %s permission was denied on the object '%s', database 'msdb', schema 'dbo'.",
+			right, object)
 	}
 	return &in.server(s).Agent, nil
 }
@@ -222,7 +230,12 @@ func (in *Instance) startAgent() {
 	in.changeServer(func(st *ServerState) { st.Agent.Session++ })
 	for _, j := range in.srv.Agent.Jobs {
 		for _, id := range j.Schedules {
-			if s := in.srv.Agent.Schedule(id); s != nil && s.Enabled && s.FreqType == FreqAgentStart && j.Enabled && j.Local && len(j.Steps) > 0 {
+			if s := in.srv.Agent.Schedule(id); s != nil &&
+				s.Enabled &&
+				s.FreqType == FreqAgentStart &&
+				j.Enabled &&
+				j.Local &&
+				len(j.Steps) > 0 {
 				in.launch(nil, j, 0)
 			}
 		}
@@ -271,7 +284,11 @@ func (in *Instance) planJobs() {
 func (in *Instance) runDue(due time.Time) {
 	next := in.agent.next // starting a job plans anew
 	for _, j := range in.runnableJobs() {
-		if t := next[j.ID]; !in.faults.agentStarts && len(j.Steps) > 0 && !t.IsZero() && !t.After(due) && in.agent.running[j.ID] == nil {
+		if t := next[j.ID]; !in.faults.agentStarts &&
+			len(j.Steps) > 0 &&
+			!t.IsZero() &&
+			!t.After(due) &&
+			in.agent.running[j.ID] == nil {
 			in.launch(j.home, j.Job, 0)
 		}
 	}
@@ -299,7 +316,8 @@ func (in *Instance) putActivity(home *group, a *JobActivity) {
 	})
 }
 
-// StartJob is sp_start_job; step 0 is the job's first one: 14256 (no server), 22022 (the agent is off, or the job runs).
+// StartJob is sp_start_job; step 0 is the job's first one: 14256 (no server), 22022 (the agent is off, or
+// the job runs).
 func (in *Instance) StartJob(now time.Time, id SessionID, job GUID, step int) error {
 	in.begin(now)
 	s := in.session(id)
@@ -308,13 +326,17 @@ func (in *Instance) StartJob(now time.Time, id SessionID, job GUID, step int) er
 	case j == nil:
 		return msg(14262, 16, 1, "The specified @job_id ('%s') does not exist.", job)
 	case !j.Local:
-		return msg(14256, 16, 1, "Cannot start the job \"%s\" (ID %s) because it does not have any job server or servers defined. Associate the job with a job server by calling sp_add_jobserver.", j.Name, job)
+		return msg(14256, 16, 1,
+			"Cannot start the job \"%s\" (ID %s) because it does not have any job server or servers defined. "+
+				"Associate the job with a job server by calling sp_add_jobserver.", j.Name, job)
 	case len(j.Steps) == 0:
 		return msg(14528, 16, 1, "Job \"%s\" has no steps defined.", j.Name)
 	case in.agent == nil:
 		return msg(22022, 16, 1, "SQLServerAgent is not currently running so it cannot be notified of this action.")
 	case in.agent.running[job] != nil:
-		return msg(22022, 16, 1, "SQLServerAgent Error: Request to run job %s (from User %s) refused because the job is already running from a request by User %s.", j.Name, s.principal.Name, s.principal.Name)
+		return msg(22022, 16, 1,
+			"SQLServerAgent Error: Request to run job %s (from User %s) refused because the job is already running "+
+				"from a request by User %s.", j.Name, s.principal.Name, s.principal.Name)
 	}
 	in.launch(s.inside, j, step)
 	return nil
@@ -328,7 +350,9 @@ func (in *Instance) StopJob(now time.Time, id SessionID, job GUID) error {
 	}
 	r := in.agent.running[job]
 	if r == nil {
-		return msg(22022, 16, 1, "SQLServerAgent Error: Request to stop job %s (from User %s) refused because the job is not currently running.", job, in.session(id).principal.Name)
+		return msg(22022, 16, 1,
+			"SQLServerAgent Error: Request to stop job %s (from User %s) refused because the job is not "+
+				"currently running.", job, in.session(id).principal.Name)
 	}
 	r.canceled = true
 	if r.session != 0 {
@@ -349,7 +373,15 @@ func (in *Instance) JobSession(now time.Time, job *Job, step int) (SessionID, er
 		return 0, msg(15404, 16, 19, "The job failed. The owner of job %s does not have server access.", job.Name)
 	}
 	st := job.Steps[step-1]
-	s := &session{req: LoginRequest{User: owner.Name, AppName: "SQLAgent - TSQL JobStep"}, login: owner.ID, principal: owner, since: in.wall(), db: MasterID, ended: in.wall(), inside: r.home}
+	s := &session{
+		req:       LoginRequest{User: owner.Name, AppName: "SQLAgent - TSQL JobStep"},
+		login:     owner.ID,
+		principal: owner,
+		since:     in.wall(),
+		db:        MasterID,
+		ended:     in.wall(),
+		inside:    r.home,
+	}
 	if st.Database != "" {
 		d := in.databaseNamed(s, st.Database)
 		if err := in.enter(s, d, st.Database); err != nil {

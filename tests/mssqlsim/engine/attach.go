@@ -48,7 +48,15 @@ func (g *group) follow(p *peer) {
 
 // offer describes the local copy.
 func (m *member) offer() CopyState {
-	c := CopyState{DB: m.id, Start: m.db.image.LSN, End: m.db.end, Forks: m.db.forks(), Suspended: m.db.state.Suspended, Reason: m.db.shownReason(), RevertsAfter: m.revertsAfter()}
+	c := CopyState{
+		DB:           m.id,
+		Start:        m.db.image.LSN,
+		End:          m.db.end,
+		Forks:        m.db.forks(),
+		Suspended:    m.db.state.Suspended,
+		Reason:       m.db.shownReason(),
+		RevertsAfter: m.revertsAfter(),
+	}
 	if m.db.state.Restored {
 		c.Reach = m.db.reach()
 	}
@@ -65,7 +73,9 @@ func (g *group) attach(p *peer, a Attach) {
 	if a.Sequence > g.st.Config.Sequence {
 		// A replica that was told to follow may hold versions that it proposed itself as a primary whose
 		// promotion nobody voted for: they go under. A higher promotion than ours is not ours to judge.
-		orphan := a.Explicit && g.promoting == 0 && (a.Sequence>>32 == g.st.Config.Sequence>>32 || g.in.cfg.Readings.FlatSequence)
+		orphan := a.Explicit &&
+			g.promoting == 0 &&
+			(a.Sequence>>32 == g.st.Config.Sequence>>32 || g.in.cfg.Readings.FlatSequence)
 		if !orphan {
 			g.supersede()
 			refuse()
@@ -100,7 +110,10 @@ func (g *group) attach(p *peer, a Attach) {
 		}
 	}
 	if first {
-		g.in.log(35202, "Server", "A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id [%s] has been successfully established.  This is an informational message only. No user action is required.",
+		g.in.log(35202, "Server",
+			"A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id "+
+				"[%s] has been successfully established.  This is an informational message only. "+
+				"No user action is required.",
 			g.st.Config.Name, g.in.srv.ServerName, g.st.Replica, p.replica().Server, p.id)
 	}
 	g.in.send(p.link, Attached{Group: g.id(), Config: g.st.Config, Committed: g.committed.Sequence, Plans: plans})
@@ -172,7 +185,9 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 	if !ok || common < m.db.image.LSN || common < c.Start {
 		cs.live = false
 		cs.broken = true
-		g.in.log(1412, "Server", "The remote copy of database \"%s\" on '%s' has not been rolled forward to a point in time that is encompassed in the local copy of the database log.", m.name, p.replica().Server)
+		g.in.log(1412, "Server",
+			"The remote copy of database \"%s\" on '%s' has not been rolled forward to a point in time that is "+
+				"encompassed in the local copy of the database log.", m.name, p.replica().Server)
 		return Plan{DB: m.id, Broken: true}
 	}
 	if c.Reach > m.db.state.LogBackup {
@@ -195,7 +210,10 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 		pl.UndoTo = m.db.end
 		cs.undoTo = m.db.end
 	}
-	g.in.log(35266, "Server", "Always On Availability Groups connection with secondary database established for primary database '%s' on the availability replica '%s' with Replica ID: {%s}. This is an informational message only. No user action is required.", m.name, p.replica().Server, p.id)
+	g.in.log(35266, "Server",
+		"Always On Availability Groups connection with secondary database established for primary database '%s' on "+
+			"the availability replica '%s' with Replica ID: {%s}. This is an informational message only. "+
+			"No user action is required.", m.name, p.replica().Server, p.id)
 	return pl
 }
 
@@ -212,7 +230,9 @@ func (g *group) accepted(p *peer, a Attached) {
 	g.known = p.replica().Server
 	g.adopt(a.Config, a.Committed)
 	g.in.send(p.link, Configured{Group: g.id(), Sequence: a.Config.Sequence})
-	g.in.log(35202, "Server", "A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id [%s] has been successfully established.  This is an informational message only. No user action is required.",
+	g.in.log(35202, "Server",
+		"A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id [%s] "+
+			"has been successfully established.  This is an informational message only. No user action is required.",
 		g.st.Config.Name, g.in.srv.ServerName, g.st.Replica, p.replica().Server, p.id)
 	for _, m := range g.members {
 		m.live = false
@@ -247,13 +267,20 @@ func (g *group) planned(pl Plan) {
 			st.Suspended = true
 			st.Suspend = suspendPartner
 		})
-		g.in.log(35264, "Server", "Always On Availability Groups data movement for database '%s' has been suspended for the following reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, you will need to resume the database manually.", m.name, suspendText(suspendPartner), suspendPartner, suspendReasons[suspendPartner])
+		g.in.log(35264, "Server",
+			"Always On Availability Groups data movement for database '%s' has been suspended for the following "+
+				"reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, "+
+				"you will need to resume the database manually.",
+			m.name, suspendText(suspendPartner), suspendPartner, suspendReasons[suspendPartner])
 		return
 	}
 	if pl.Broken {
 		m.broken = true
 		m.judged(pl)
-		g.in.log(35279, "Server", "The attempt to join database '%s' to availability group '%s' was rejected by the primary database with error '1412'. For more information, see the SQL Server error log for the primary replica.", m.name, g.st.Config.Name)
+		g.in.log(35279, "Server",
+			"The attempt to join database '%s' to availability group '%s' was rejected by the primary database with "+
+				"error '1412'. For more information, see the SQL Server error log for the primary replica.",
+			m.name, g.st.Config.Name)
 		return
 	}
 	if m.db.state.Suspended || pl.TooOld {
@@ -272,7 +299,10 @@ func (g *group) planned(pl Plan) {
 		})
 	}
 	if pl.UndoTo != 0 {
-		g.in.log(35278, "Server", "Availability database '%s', which is in the secondary role, is being restarted to resynchronize with the current primary database. This is an informational message only. No user action is required.", m.name)
+		g.in.log(35278, "Server",
+			"Availability database '%s', which is in the secondary role, is being restarted to resynchronize with "+
+				"the current primary database. This is an informational message only. No user action is required.",
+			m.name)
 	}
 	if !g.in.revert(m.db, pl.Common) {
 		m.broken = true
@@ -289,7 +319,10 @@ func (g *group) planned(pl Plan) {
 			st.Restored = false
 		})
 	}
-	g.in.log(35267, "Server", "Always On Availability Groups connection with primary database established for secondary database '%s' on the availability replica '%s'. This is an informational message only. No user action is required.", m.name, g.known)
+	g.in.log(35267, "Server",
+		"Always On Availability Groups connection with primary database established for secondary database '%s' on "+
+			"the availability replica '%s'. This is an informational message only. No user action is required.",
+		m.name, g.known)
 	m.report()
 }
 
@@ -302,12 +335,17 @@ func (g *group) followerLost(p *peer) {
 	p.acked = 0
 	for i, c := range p.copies {
 		if c.live {
-			g.in.log(35267, "Server", "Always On Availability Groups connection with secondary database terminated for primary database '%s' on the availability replica '%s' with Replica ID: {%s}. This is an informational message only. No user action is required.", g.members[i].name, p.replica().Server, p.id)
+			g.in.log(35267, "Server",
+				"Always On Availability Groups connection with secondary database terminated for primary database "+
+					"'%s' on the availability replica '%s' with Replica ID: {%s}. "+
+					"This is an informational message only. No user action is required.",
+				g.members[i].name, p.replica().Server, p.id)
 		}
 		c.live = false
 		c.marking = false
 	}
-	g.in.log(35206, "Server", "The connection to availability replica '%s' with id [%s] was lost: %s", p.replica().Server, p.id, p.lostBy("the replica left the session"))
+	g.in.log(35206, "Server", "The connection to availability replica '%s' with id [%s] was lost: %s",
+		p.replica().Server, p.id, p.lostBy("the replica left the session"))
 	for _, m := range g.members {
 		m.dropJobs(p)
 	}
@@ -325,7 +363,10 @@ func (g *group) followerLost(p *peer) {
 func (g *group) primaryGone() {
 	for _, m := range g.members {
 		if m.live {
-			g.in.log(35267, "Server", "Always On Availability Groups connection with primary database terminated for secondary database '%s' on the availability replica '%s'. This is an informational message only. No user action is required.", m.name, g.known)
+			g.in.log(35267, "Server",
+				"Always On Availability Groups connection with primary database terminated for secondary database "+
+					"'%s' on the availability replica '%s'. This is an informational message only. "+
+					"No user action is required.", m.name, g.known)
 		}
 		m.live = false
 		m.asked = false
@@ -347,7 +388,8 @@ func (g *group) primaryLost() {
 	if !was {
 		return
 	}
-	g.in.log(35206, "Server", "The connection to the primary replica '%s' was lost: %s", p.replica().Server, p.lostBy("the primary left the session"))
+	g.in.log(35206, "Server", "The connection to the primary replica '%s' was lost: %s",
+		p.replica().Server, p.lostBy("the primary left the session"))
 	if g.failingOver {
 		if g.handover != nil {
 			g.in.stop(g.handover)
@@ -356,7 +398,9 @@ func (g *group) primaryLost() {
 		}
 		return
 	}
-	if g.role == RoleSecondary && g.in.cfg.Readings.SecondaryResolvesOnPrimaryLoss && g.st.Config.ClusterType == ClusterExternal {
+	if g.role == RoleSecondary &&
+		g.in.cfg.Readings.SecondaryResolvesOnPrimaryLoss &&
+		g.st.Config.ClusterType == ClusterExternal {
 		g.resolve("SECONDARY_NORMAL")
 		g.want = true
 		return

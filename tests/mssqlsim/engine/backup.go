@@ -77,7 +77,13 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 	if b.Kind != BackupLog && in.mark(d, b) { // the checkpoint with which it begins
 		run.from = d.end - lsnBlock
 	}
-	t := in.beginTransfer(&Transfer{session: s, db: d, command: b.Kind.Command("BACKUP"), total: run.set.Bytes, backup: run})
+	t := in.beginTransfer(&Transfer{
+		session: s,
+		db:      d,
+		command: b.Kind.Command("BACKUP"),
+		total:   run.set.Bytes,
+		backup:  run,
+	})
 	if m := d.member; m != nil {
 		// What a primary discards at once, its secondaries learn with the next log.
 		slow := b.Kind != BackupLog && in.deviceRate() > 0
@@ -113,14 +119,38 @@ func recordBytes(l []*LogRecord) (n int64) {
 // describe fills what is known of a set at its start.
 func (in *Instance) describe(s *session, d *database, b BackupSpec) BackupSetRow {
 	st := d.state
-	set := BackupSetRow{UUID: in.freshGUID(), MediaGUID: in.freshGUID(), Position: 1, Name: b.Name, Description: b.Description,
-		Database: st.Name, Type: [...]string{typeFull, typeDifferential, typeLog}[b.Kind], Created: in.LocalTime(st.Created),
-		Start: in.LocalTime(in.wall()), Offset: in.offset(in.wall()), DatabaseBackupLSN: beyond(st.Base),
-		RecoveryModel: [...]string{"", "FULL", "BULK-LOGGED", "SIMPLE"}[st.Recovery], Collation: st.Collation, Compatibility: st.Compatibility,
-		ServerName: in.srv.ServerName, MachineName: in.cfg.MachineName, UserName: s.principal.Name, Major: in.cfg.Major, Version: in.cfg.Version,
-		Devices: b.Devices, DeviceType: 2, DatabaseGUID: st.GUID, FamilyGUID: st.Family, Files: in.files(d),
-		IsCopyOnly: b.CopyOnly, IsReadOnly: st.ReadOnly, IsSingleUser: st.UserAccess == singleUser, IsForceOffline: b.NoRecovery,
-		HasChecksums: in.srv.Running[optionChecksum] != 0, HasIncompleteMetadata: d.suspect || d.pending}
+	set := BackupSetRow{
+		UUID:                  in.freshGUID(),
+		MediaGUID:             in.freshGUID(),
+		Position:              1,
+		Name:                  b.Name,
+		Description:           b.Description,
+		Database:              st.Name,
+		Type:                  [...]string{typeFull, typeDifferential, typeLog}[b.Kind],
+		Created:               in.LocalTime(st.Created),
+		Start:                 in.LocalTime(in.wall()),
+		Offset:                in.offset(in.wall()),
+		DatabaseBackupLSN:     beyond(st.Base),
+		RecoveryModel:         [...]string{"", "FULL", "BULK-LOGGED", "SIMPLE"}[st.Recovery],
+		Collation:             st.Collation,
+		Compatibility:         st.Compatibility,
+		ServerName:            in.srv.ServerName,
+		MachineName:           in.cfg.MachineName,
+		UserName:              s.principal.Name,
+		Major:                 in.cfg.Major,
+		Version:               in.cfg.Version,
+		Devices:               b.Devices,
+		DeviceType:            2,
+		DatabaseGUID:          st.GUID,
+		FamilyGUID:            st.Family,
+		Files:                 in.files(d),
+		IsCopyOnly:            b.CopyOnly,
+		IsReadOnly:            st.ReadOnly,
+		IsSingleUser:          st.UserAccess == singleUser,
+		IsForceOffline:        b.NoRecovery,
+		HasChecksums:          in.srv.Running[optionChecksum] != 0,
+		HasIncompleteMetadata: d.suspect || d.pending,
+	}
 	if b.Checksum != nil {
 		set.HasChecksums = *b.Checksum
 	}
@@ -140,7 +170,8 @@ func (in *Instance) describe(s *session, d *database, b BackupSpec) BackupSetRow
 // offset is by how many seconds the server's local time is ahead of UTC at t.
 func (in *Instance) offset(t time.Time) int { return int(in.LocalTime(t).Sub(t) / time.Second) }
 
-// SealBackup returns what the devices are to hold in the end, nothing for NUL: 3202 (disk full), 3043 and 3049 (damage).
+// SealBackup returns what the devices are to hold in the end, nothing for NUL: 3202 (disk full), 3043 and
+// 3049 (damage).
 func (in *Instance) SealBackup(now time.Time, t *Transfer) ([][]byte, error) {
 	in.begin(now)
 	run := t.backup
@@ -150,7 +181,8 @@ func (in *Instance) SealBackup(now time.Time, t *Transfer) ([][]byte, error) {
 		return nil, err
 	}
 	if in.faults.diskFull && !run.spec.Discards() {
-		return nil, t.failed(msg(3202, 16, 1, "Write on \"%s\" failed: 112(There is not enough space on the disk.)", set.Devices[0]))
+		return nil, t.failed(msg(3202, 16, 1, "Write on \"%s\" failed: 112(There is not enough space on the disk.)",
+			set.Devices[0]))
 	}
 	if err := damageFound(d, set); err != nil {
 		if !run.spec.ContinueAfterError {
@@ -216,8 +248,11 @@ func (run *backupRun) place(d *database) {
 	if set.Type == typeLog {
 		set.CheckpointLSN = beyond(max(d.state.Base, d.state.FullBackup))
 	}
-	set.FirstForkGUID, set.LastForkGUID = forkAt(forks, run.from, Fork.recovers).ID, forkAt(forks, run.to, Fork.recovers).ID
-	if i := slices.IndexFunc(forks, func(f Fork) bool { return f.recovers() && f.Before >= run.from && f.Before < run.to }); i >= 0 {
+	set.FirstForkGUID, set.LastForkGUID = forkAt(forks, run.from, Fork.recovers).ID,
+		forkAt(forks, run.to, Fork.recovers).ID
+	if i := slices.IndexFunc(forks, func(f Fork) bool {
+		return f.recovers() && f.Before >= run.from && f.Before < run.to
+	}); i >= 0 {
 		set.ForkPointLSN = beyond(forks[i].Before)
 	}
 }
@@ -271,7 +306,10 @@ func (in *Instance) FinishBackup(now time.Time, t *Transfer) error {
 	}
 	said := in.processed(t, &run.set)
 	if in.faults.noHistory {
-		said = append(said, msg(3009, 16, 1, "Could not insert a backup or restore history/detail record in the msdb database. This may indicate a problem with the msdb database. The backup/restore operation was still successful."))
+		said = append(said, msg(3009, 16, 1,
+			"Could not insert a backup or restore history/detail record in the msdb database. "+
+				"This may indicate a problem with the msdb database. "+
+				"The backup/restore operation was still successful."))
 	} else {
 		in.addBackup(run.set)
 	}
@@ -309,8 +347,12 @@ func (in *Instance) logBackup(set *BackupSetRow) {
 		number = 18265
 		what = "Log was backed up"
 	}
-	in.log(number, "Backup", "%s. Database: %s, creation date(time): %s, pages dumped: %d, first LSN: %d, last LSN: %d, number of dump devices: %d, device information: (FILE=%d, TYPE=DISK: {'%s'}). This is an informational message only. No user action is required.",
-		what, set.Database, set.Created.Format("2006/01/02(15:04:05)"), set.Bytes/pageBytes, set.FirstLSN, set.LastLSN, len(set.Devices), set.Position, strings.Join(set.Devices, "', '"))
+	in.log(number, "Backup",
+		"%s. Database: %s, creation date(time): %s, pages dumped: %d, first LSN: %d, last LSN: "+
+			"%d, number of dump devices: %d, device information: (FILE=%d, TYPE=DISK: {'%s'}). "+
+			"This is an informational message only. No user action is required.",
+		what, set.Database, set.Created.Format("2006/01/02(15:04:05)"), set.Bytes/pageBytes, set.FirstLSN, set.LastLSN,
+		len(set.Devices), set.Position, strings.Join(set.Devices, "', '"))
 }
 
 // acknowledged is the end of the log without the commits that wait for their acknowledgement.

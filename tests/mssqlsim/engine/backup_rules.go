@@ -9,7 +9,8 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 	command := b.Kind.Command("BACKUP")
 	switch {
 	case d == nil:
-		return msg(911, 16, 11, "Database '%s' does not exist. Make sure that the name is entered correctly.", b.Database)
+		return msg(911, 16, 11, "Database '%s' does not exist. Make sure that the name is entered correctly.",
+			b.Database)
 	case !in.dbCan(s, d, "", command):
 		return msg(262, 14, 1, "%s permission denied in database '%s'.", command, d.state.Name)
 	case d.state.ID == TempDBID:
@@ -17,7 +18,9 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 	case d.state.ID == MasterID && b.Kind == BackupLog:
 		return msg(4212, 16, 1, "Cannot back up the log of the master database. Use BACKUP DATABASE instead.")
 	case d.state.ID == MasterID && b.Kind == BackupDifferential:
-		return msg(3024, 16, 0, "You can only perform a full backup of the master database. Use BACKUP DATABASE to back up the entire master database.")
+		return msg(3024, 16, 0,
+			"You can only perform a full backup of the master database. "+
+				"Use BACKUP DATABASE to back up the entire master database.")
 	}
 	if err := in.backupOptions(b); err != nil {
 		return err
@@ -27,11 +30,16 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 	}
 	switch log := b.Kind == BackupLog; {
 	case log && d.state.Recovery == RecoverySimple:
-		return msg(4208, 16, 1, "The statement BACKUP LOG is not allowed while the recovery model is SIMPLE. Use BACKUP DATABASE or change the recovery model using ALTER DATABASE.")
+		return msg(4208, 16, 1,
+			"The statement BACKUP LOG is not allowed while the recovery model is SIMPLE. "+
+				"Use BACKUP DATABASE or change the recovery model using ALTER DATABASE.")
 	case log && d.state.FullBackup == 0:
 		return msg(4214, 16, 1, "BACKUP LOG cannot be performed because there is no current database backup.")
 	case b.Kind == BackupDifferential && d.state.Base == 0:
-		return msg(3035, 16, 1, "Cannot perform a differential backup for database \"%s\", because a current database backup does not exist. Perform a full database backup by reissuing BACKUP DATABASE, omitting the WITH DIFFERENTIAL option.", d.state.Name)
+		return msg(3035, 16, 1,
+			"Cannot perform a differential backup for database \"%s\", because a current database backup does not "+
+				"exist. Perform a full database backup by reissuing BACKUP DATABASE, "+
+				"omitting the WITH DIFFERENTIAL option.", d.state.Name)
 	case log && (d.busy(logBackup) || (in.cfg.Readings.LogBackupRefusedDuringFull && d.backedUpElsewhere())),
 		!log && (d.busy(dataBackup) || d.backedUpElsewhere()):
 		return serialized()
@@ -49,7 +57,8 @@ func (in *Instance) compresses() bool {
 func (in *Instance) backupOptions(b BackupSpec) error {
 	switch {
 	case len(b.Devices) > maxDevices:
-		return msg(3205, 16, 1, "Too many backup devices specified for backup or restore; only %d are allowed.", maxDevices)
+		return msg(3205, 16, 1, "Too many backup devices specified for backup or restore; only %d are allowed.",
+			maxDevices)
 	case b.Compression != nil && *b.Compression && !in.compresses():
 		return msg(1844, 16, 1, "%s WITH COMPRESSION is not supported on %s.", b.Kind.Command("BACKUP"), in.cfg.Edition)
 	case b.Algorithm != "" && in.cfg.Major < 16, b.Algorithm == "ZSTD" && in.cfg.Major < 17:
@@ -102,7 +111,8 @@ func (m *member) backupAllowed(b BackupSpec) error {
 	movesBase := (b.Kind == BackupFull && !b.CopyOnly) || b.Kind == BackupDifferential
 	enterprise := g.in.Property("EngineEdition") == 3
 	if g.st.Config.Basic || (movesBase && (g.in.cfg.Major < 17 || !enterprise)) || (b.Kind == BackupLog && b.CopyOnly) {
-		return msg(3059, 16, 1, "This BACKUP or RESTORE command is not supported on a database mirror or secondary replica.")
+		return msg(3059, 16, 1,
+			"This BACKUP or RESTORE command is not supported on a database mirror or secondary replica.")
 	}
 	if !g.attached || !m.live {
 		return notSynchronizing()
@@ -111,20 +121,26 @@ func (m *member) backupAllowed(b BackupSpec) error {
 }
 
 func notSynchronizing() *Error {
-	return msg(3062, 16, 1, "Cannot backup from a HADRON secondary because it is not in Synchronizing or Synchronized state.")
+	return msg(3062, 16, 1,
+		"Cannot backup from a HADRON secondary because it is not in Synchronizing or Synchronized state.")
 }
 
 func inGroup(name string) *Error {
-	return msg(1468, 16, 1, "The operation cannot be performed on database \"%s\" because it is involved in a database mirroring session or an availability group. Some operations are not allowed on a database that is participating in a database mirroring session or in an availability group.", name)
+	return msg(1468, 16, 1,
+		"The operation cannot be performed on database \"%s\" because it is involved in a database mirroring session "+
+			"or an availability group. Some operations are not allowed on a database that is participating in a "+
+			"database mirroring session or in an availability group.", name)
 }
 
 // damageFound is what a backup notices of damage. Without CHECKSUM it copies damaged pages unseen.
 func damageFound(d *database, set *BackupSetRow) error {
 	switch {
 	case set.Type == typeLog && d.state.DamagedLog:
-		return msg(3049, 16, 1, "BACKUP detected corruption in the database log. Check the errorlog for more information.")
+		return msg(3049, 16, 1,
+			"BACKUP detected corruption in the database log. Check the errorlog for more information.")
 	case set.Type != typeLog && d.state.DamagedPages && set.HasChecksums:
-		return msg(3043, 16, 1, "BACKUP '%s' detected an error on page (1:312) in file '%s'.", d.state.Name, d.state.DataPath)
+		return msg(3043, 16, 1, "BACKUP '%s' detected an error on page (1:312) in file '%s'.",
+			d.state.Name, d.state.DataPath)
 	}
 	return nil
 }
@@ -132,7 +148,9 @@ func damageFound(d *database, set *BackupSetRow) error {
 // exclusive refuses while the database is in use: 3102 by this session, 3101 by another.
 func (in *Instance) exclusive(s *session, d *database) error {
 	if s.db == d.state.ID {
-		return msg(3102, 16, 1, "RESTORE cannot process database '%s' because it is in use by this session. It is recommended that the master database be used when performing this operation.", d.state.Name)
+		return msg(3102, 16, 1,
+			"RESTORE cannot process database '%s' because it is in use by this session. "+
+				"It is recommended that the master database be used when performing this operation.", d.state.Name)
 	}
 	if in.usedByOthers(s, d) {
 		return msg(3101, 16, 1, "Exclusive access could not be obtained because the database is in use.")

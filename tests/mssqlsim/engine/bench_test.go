@@ -39,7 +39,10 @@ func BenchmarkTenMinutesOfThreeReplicas(b *testing.B) {
 				if _, err := in.LockTable(c.now, s.id, d, table, engine.LockExclusive); err != nil {
 					b.Fatal(err)
 				}
-				if _, err := in.Insert(c.now, s.id, d, table, engine.Row{sqltypes.NewInt(int32(k)), sqltypes.NewInt(1)}); err != nil {
+				if _, err := in.Insert(c.now, s.id, d, table, engine.Row{
+					sqltypes.NewInt(int32(k)),
+					sqltypes.NewInt(1),
+				}); err != nil {
 					b.Fatal(err)
 				}
 				var err error

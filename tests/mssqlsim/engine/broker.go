@@ -12,7 +12,9 @@ func (in *Instance) brokerTaken(d *database) bool {
 // maySetBroker checks ENABLE_BROKER and DISABLE_BROKER. on is nil for another option.
 func (in *Instance) maySetBroker(d *database, on *bool) *Error {
 	if on != nil && *on && in.brokerTaken(d) {
-		return msg(9772, 16, 1, "The Service Broker in database \"%s\" cannot be enabled because there is already an enabled Service Broker with the same ID.", d.state.Name)
+		return msg(9772, 16, 1,
+			"The Service Broker in database \"%s\" cannot be enabled because there is already an enabled Service "+
+				"Broker with the same ID.", d.state.Name)
 	}
 	return nil
 }

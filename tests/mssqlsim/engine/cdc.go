@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// captureUser owns the tables of change data capture. A database has it exactly while that is enabled, on each of its copies.
+// captureUser owns the tables of change data capture. A database has it exactly while that is enabled, on
+// each of its copies.
 const captureUser = "cdc"
 
 func capturesChanges(d *database) bool {
@@ -27,7 +28,8 @@ func (in *Instance) Captures(now time.Time, id SessionID) bool {
 	return slices.ContainsFunc(in.dbs, func(d *database) bool { return d.state.ID == current && capturesChanges(d) })
 }
 
-// endCapture is what a recovery without KEEP_CDC does. A real server spares a database that has the name and server of its backup.
+// endCapture is what a recovery without KEEP_CDC does. A real server spares a database that has the name
+// and server of its backup.
 func (in *Instance) endCapture(d *database) {
 	for _, p := range d.content.principals {
 		if p.Name == captureUser {

@@ -24,7 +24,8 @@ func (in *Instance) CreateMasterKey(now time.Time, id SessionID, password string
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
 	if in.committed(s).MasterKey != nil {
-		return msg(15578, 16, 1, "There is already a master key in the database. Please drop it before performing this statement.")
+		return msg(15578, 16, 1,
+			"There is already a master key in the database. Please drop it before performing this statement.")
 	}
 	if err := weakPassword(password); err != nil {
 		return err
@@ -64,7 +65,9 @@ func (in *Instance) AlterMasterKey(now time.Time, id SessionID, password string)
 }
 
 func noMasterKey() error {
-	return msg(15581, 16, 3, "Please create a master key in the database or open the master key in the session before performing this operation.")
+	return msg(15581, 16, 3,
+		"Please create a master key in the database or open the master key in the session before performing "+
+			"this operation.")
 }
 
 // DropMasterKey is DROP MASTER KEY: 15580 while private keys depend on it.
@@ -78,7 +81,8 @@ func (in *Instance) DropMasterKey(now time.Time, id SessionID) error {
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
 	if in.committed(s).MasterKey == nil {
-		return msg(15151, 16, 1, "Cannot find the symmetric key 'master key', because it does not exist or you do not have permission.")
+		return msg(15151, 16, 1,
+			"Cannot find the symmetric key 'master key', because it does not exist or you do not have permission.")
 	}
 	for _, c := range in.committed(s).Certificates {
 		if c.KeyType == "MK" {
@@ -117,7 +121,9 @@ func (in *Instance) CreateCertificate(now time.Time, id SessionID, c Certificate
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
 	if in.certificate(c.Name) != nil && s.db != TempDBID {
-		return msg(15232, 16, 1, "A certificate with name '%s' already exists or this certificate already has been added to the database.", c.Name)
+		return msg(15232, 16, 1,
+			"A certificate with name '%s' already exists or this certificate already has been added to the database.",
+			c.Name)
 	}
 	owner, _ := in.user(s, master)
 	if c.Authorization != "" {
@@ -135,7 +141,9 @@ func (in *Instance) CreateCertificate(now time.Time, id SessionID, c Certificate
 		t.End = t.Start.AddDate(1, 0, 0)
 		set(&t.End, c.Expiry)
 		if !t.End.After(t.Start) {
-			return msg(15213, 16, 1, "Warning: The certificate you created has an invalid validity period; its expiration date precedes its start date.")
+			return msg(15213, 16, 1,
+				"Warning: The certificate you created has an invalid validity period; "+
+					"its expiration date precedes its start date.")
 		}
 		copy(t.Serial[:], in.rnd.bytes(16))
 		var seed [32]byte
@@ -168,7 +176,8 @@ func (in *Instance) CreateCertificate(now time.Time, id SessionID, c Certificate
 		return msg(15297, 16, 56, "The certificate, asymmetric key, or private key data is invalid.")
 	}
 	if len(pair.PKCS8) > 0 && !keyFits(x, pair.PKCS8) {
-		return msg(15474, 16, 1, "Invalid private key. The private key does not match the public key of the certificate.")
+		return msg(15474, 16, 1,
+			"Invalid private key. The private key does not match the public key of the certificate.")
 	}
 	if s.db == TempDBID { // it is checked like one of master, and not kept
 		return nil
@@ -176,12 +185,24 @@ func (in *Instance) CreateCertificate(now time.Time, id SessionID, c Certificate
 	sum := sha1.Sum(pair.DER)
 	for _, o := range in.srv.Certificates {
 		if bytes.Equal(o.Thumbprint, sum[:]) {
-			return msg(15232, 16, 1, "A certificate with name '%s' already exists or this certificate already has been added to the database.", c.Name)
+			return msg(15232, 16, 1,
+				"A certificate with name '%s' already exists or this certificate already has been added "+
+					"to the database.", c.Name)
 		}
 	}
-	n := &Certificate{Name: c.Name, Owner: owner, DER: bytes.Clone(pair.DER), Key: pair.PKCS8, KeyType: keyType,
-		Subject: certName(x.Subject.String(), x.Subject.CommonName), Issuer: certName(x.Issuer.String(), x.Issuer.CommonName), Serial: serialText(x),
-		Start: x.NotBefore.UTC(), End: x.NotAfter.UTC(), Thumbprint: sum[:]}
+	n := &Certificate{
+		Name:       c.Name,
+		Owner:      owner,
+		DER:        bytes.Clone(pair.DER),
+		Key:        pair.PKCS8,
+		KeyType:    keyType,
+		Subject:    certName(x.Subject.String(), x.Subject.CommonName),
+		Issuer:     certName(x.Issuer.String(), x.Issuer.CommonName),
+		Serial:     serialText(x),
+		Start:      x.NotBefore.UTC(),
+		End:        x.NotAfter.UTC(),
+		Thumbprint: sum[:],
+	}
 	if k, ok := x.PublicKey.(*rsa.PublicKey); ok {
 		n.KeyLength = k.N.BitLen()
 	} else {
@@ -230,7 +251,9 @@ func keyFits(x *x509.Certificate, pkcs8 []byte) bool {
 func (in *Instance) mayControlCertificate(s *session, c *Certificate) bool {
 	master := in.database(MasterID)
 	u, _ := in.user(s, master)
-	return u == c.Owner || in.dbCan(s, master, "CERTIFICATE::"+foldName(c.Name), "CONTROL") || in.dbCan(s, master, "", "ALTER ANY CERTIFICATE")
+	return u == c.Owner ||
+		in.dbCan(s, master, "CERTIFICATE::"+foldName(c.Name), "CONTROL") ||
+		in.dbCan(s, master, "", "ALTER ANY CERTIFICATE")
 }
 
 // DropCertificate is DROP CERTIFICATE: 15151, 15352 in use by an endpoint or login.
@@ -241,14 +264,17 @@ func (in *Instance) DropCertificate(now time.Time, id SessionID, name string) er
 		return cannotFind("certificate", name)
 	}
 	if slices.ContainsFunc(in.dbs, func(d *database) bool { return bytes.Equal(d.keys().Encryptor, c.Thumbprint) }) {
-		return msg(3716, 16, 15, "The certificate '%s' cannot be dropped because it is bound to one or more database encryption key.", c.Name)
+		return msg(3716, 16, 15,
+			"The certificate '%s' cannot be dropped because it is bound to one or more database encryption key.",
+			c.Name)
 	}
 	used := in.srv.Endpoint != nil && in.srv.Endpoint.Certificate == c.ID
 	for _, p := range in.srv.Principals {
 		used = used || p.Certificate == c.ID
 	}
 	if used {
-		return msg(15352, 16, 1, "The certificate cannot be dropped because one or more entities are either signed or encrypted using it.")
+		return msg(15352, 16, 1,
+			"The certificate cannot be dropped because one or more entities are either signed or encrypted using it.")
 	}
 	in.changeServer(func(st *ServerState) {
 		st.Certificates = slices.DeleteFunc(st.Certificates, func(o *Certificate) bool { return o == c })
@@ -274,8 +300,10 @@ func (in *Instance) CertificateEncoded(_ SessionID, cert int) []byte {
 
 func (in *Instance) maySeeCertificate(s *session, c *Certificate) bool {
 	master := in.database(MasterID)
-	return in.mayControlCertificate(s, c) || in.can(s, "VIEW ANY DEFINITION") ||
-		in.dbCan(s, master, "CERTIFICATE::"+foldName(c.Name), "VIEW DEFINITION") || in.dbCan(s, master, "", "VIEW DEFINITION")
+	return in.mayControlCertificate(s, c) ||
+		in.can(s, "VIEW ANY DEFINITION") ||
+		in.dbCan(s, master, "CERTIFICATE::"+foldName(c.Name), "VIEW DEFINITION") ||
+		in.dbCan(s, master, "", "VIEW DEFINITION")
 }
 
 // CertificatePrivateKey is CERTPRIVATEKEY: the private key as PVK under password; nil without
@@ -313,10 +341,23 @@ func (in *Instance) Certificates(now time.Time, id SessionID) []CertificateRow {
 			continue
 		}
 		sid := append([]byte{1, 6, 0, 0, 0, 0, 0, 9, 1, 0, 0, 0}, c.Thumbprint...)
-		r := CertificateRow{Name: c.Name, ID: c.ID, PrincipalID: c.Owner, PrivateKeyType: c.KeyType, PrivateKeyTypeDesc: desc[c.KeyType],
-			IsActiveForDialog: true, Issuer: c.Issuer, Subject: c.Subject, Serial: c.Serial, SID: sid,
-			StringSID: "S-1-9-1-" + strings.ToUpper(hex.EncodeToString(c.Thumbprint)), StartDate: c.Start, Expiry: c.End,
-			Thumbprint: c.Thumbprint, KeyLength: c.KeyLength}
+		r := CertificateRow{
+			Name:               c.Name,
+			ID:                 c.ID,
+			PrincipalID:        c.Owner,
+			PrivateKeyType:     c.KeyType,
+			PrivateKeyTypeDesc: desc[c.KeyType],
+			IsActiveForDialog:  true,
+			Issuer:             c.Issuer,
+			Subject:            c.Subject,
+			Serial:             c.Serial,
+			SID:                sid,
+			StringSID:          "S-1-9-1-" + strings.ToUpper(hex.EncodeToString(c.Thumbprint)),
+			StartDate:          c.Start,
+			Expiry:             c.End,
+			Thumbprint:         c.Thumbprint,
+			KeyLength:          c.KeyLength,
+		}
 		if !c.KeyBackup.IsZero() {
 			r.LastKeyBackup = Some(c.KeyBackup)
 		}
@@ -332,6 +373,15 @@ func (in *Instance) SymmetricKeys(now time.Time, id SessionID) []SymmetricKeyRow
 	if k == nil || (!in.can(in.session(id), "VIEW ANY DEFINITION") && !in.masterControl(id)) {
 		return nil
 	}
-	return []SymmetricKeyRow{{Name: "##MS_DatabaseMasterKey##", ID: 101, PrincipalID: 1, KeyLength: 256, Algorithm: "A3", AlgoDesc: "AES_256",
-		CreateDate: k.Created, ModifyDate: k.Modified, GUID: k.GUID}}
+	return []SymmetricKeyRow{{
+		Name:        "##MS_DatabaseMasterKey##",
+		ID:          101,
+		PrincipalID: 1,
+		KeyLength:   256,
+		Algorithm:   "A3",
+		AlgoDesc:    "AES_256",
+		CreateDate:  k.Created,
+		ModifyDate:  k.Modified,
+		GUID:        k.GUID,
+	}}
 }

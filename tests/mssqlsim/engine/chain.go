@@ -115,7 +115,8 @@ func (in *Instance) freeLog(d *database, l LSN) {
 // learn takes over the marks of another replica where they are newer and this copy has the log that they speak of.
 func (in *Instance) learn(d *database, o BackupMarks) bool {
 	m := d.state.BackupMarks
-	if o.LogBackup <= d.end && (o.LogBackup > m.LogBackup || (o.LogBackup == m.LogBackup && o.LogTime.After(m.LogTime))) {
+	if o.LogBackup <= d.end &&
+		(o.LogBackup > m.LogBackup || (o.LogBackup == m.LogBackup && o.LogTime.After(m.LogTime))) {
 		m.FullBackup = o.FullBackup
 		m.LogBackup = o.LogBackup
 		m.LogTime = o.LogTime

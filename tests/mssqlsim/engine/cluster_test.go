@@ -113,7 +113,13 @@ func (h *eventHeap) pop() event {
 }
 
 func newCluster(t testing.TB) *cluster {
-	return &cluster{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), delay: time.Millisecond, cut: map[[2]string]bool{}, nextID: 2}
+	return &cluster{
+		t:      t,
+		now:    time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+		delay:  time.Millisecond,
+		cut:    map[[2]string]bool{},
+		nextID: 2,
+	}
 }
 
 func (c *cluster) at(t time.Time, run func()) {
@@ -368,7 +374,9 @@ func (c *cluster) send(n *node, e engine.Send) {
 			case len(c.cut) > 0 && c.isCut(w.a, w.b):
 				w.held = append(w.held, deliver)
 			case to.frozen: // in its socket by now, whatever happens to the link
-				to.thawed = append(to.thawed, func() { to.do(run, func(in *engine.Instance) { in.Receive(c.now, id, m) }) })
+				to.thawed = append(to.thawed, func() {
+					to.do(run, func(in *engine.Instance) { in.Receive(c.now, id, m) })
+				})
 			default:
 				to.in.Receive(c.now, id, m)
 				to.apply()
@@ -471,7 +479,9 @@ func (s *session) call(f func(in *engine.Instance, now time.Time, id engine.Sess
 	return s.wait(w, time.Minute)
 }
 
-func (s *session) start(f func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error)) (engine.WaitID, error) {
+func (s *session) start(
+	f func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error),
+) (engine.WaitID, error) {
 	var w engine.WaitID
 	var err error
 	s.n.do(s.n.run, func(in *engine.Instance) { w, err = f(in, s.n.c.now, s.id) })

@@ -27,8 +27,8 @@ func (in *Instance) DatabaseCertificateID(id SessionID, name string) (int, bool)
 	return firstDatabaseCertificate + i, i >= 0
 }
 
-// CryptByCertificate is ENCRYPTBYCERT or DECRYPTBYCERT in a user database; nil is NULL. It only puts the certificate's name before
-// the text. Decrypting needs the private key, and so the master key.
+// CryptByCertificate is ENCRYPTBYCERT or DECRYPTBYCERT in a user database; nil is NULL. It only puts the certificate's
+// name before the text. Decrypting needs the private key, and so the master key.
 func (in *Instance) CryptByCertificate(id SessionID, certificate int, text []byte, decrypt bool) ([]byte, error) {
 	s := in.session(id)
 	d := in.database(s.db)

@@ -52,12 +52,13 @@ type Config struct {
 	TraceFlags []int
 	// Keys makes key pairs for certificates; nil means deterministic ones from Seed.
 	Keys KeyMaker
-	// Directory returns the SID and the letter in sys.server_principals of an account or group, or no SID. nil is no directory.
+	// Directory returns the SID and the letter in sys.server_principals of an account or group, or no
+	// SID. nil is no directory.
 	Directory func(name string) (sid []byte, kind string)
 	// Foreign is set for a server that stands for one on Windows.
 	Foreign *Foreign
-	// BackupRatio is the part of its bytes that a compressed backup keeps. Above zero, backup files have a declared [Length], log
-	// files do not shrink, and databases count against the capacity of Disk.Files.
+	// BackupRatio is the part of its bytes that a compressed backup keeps. Above zero, backup files have a declared
+	// [Length], log files do not shrink, and databases count against the capacity of Disk.Files.
 	BackupRatio float64
 	// Readings selects between unconfirmed facts. Package readings has what real servers have answered.
 	Readings Readings
@@ -95,10 +96,15 @@ type Timings struct {
 // DefaultTimings are those of a small, healthy system.
 func DefaultTimings() Timings {
 	return Timings{
-		PromotionMin: 800 * time.Millisecond, PromotionMax: 2 * time.Second,
-		Recovery: 300 * time.Millisecond, RoleChange: 150 * time.Millisecond,
-		Redial: 2 * time.Second, AttachWait: 5 * time.Second, JoinWait: 30 * time.Second,
-		SeedStep: 100 * time.Millisecond, SeedGigabyte: 8600 * time.Millisecond, // 1 Gbit/s
+		PromotionMin:   800 * time.Millisecond,
+		PromotionMax:   2 * time.Second,
+		Recovery:       300 * time.Millisecond,
+		RoleChange:     150 * time.Millisecond,
+		Redial:         2 * time.Second,
+		AttachWait:     5 * time.Second,
+		JoinWait:       30 * time.Second,
+		SeedStep:       100 * time.Millisecond,
+		SeedGigabyte:   8600 * time.Millisecond, // 1 Gbit/s
 		EncryptionScan: 2 * time.Second,
 	}
 }

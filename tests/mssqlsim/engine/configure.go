@@ -88,7 +88,9 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 	}
 	need := n/2 + 1
 	rd := &g.in.cfg.Readings
-	if required == 0 && !witness && ((sync == 2 && n == 2 && !rd.TwoReplicasNeedMajority) || (sync == 3 && n == 3 && rd.ThreeReplicasCommitAlone)) {
+	if required == 0 &&
+		!witness &&
+		((sync == 2 && n == 2 && !rd.TwoReplicasNeedMajority) || (sync == 3 && n == 3 && rd.ThreeReplicasCommitAlone)) {
 		need = 1
 	}
 	return votes >= need
@@ -97,7 +99,8 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 // decided tells whether a proposal is committed: a majority of the voters of the last committed
 // version and of its own.
 func (g *group) decided(p *proposal) bool {
-	if p.forced || (p.promotion && (g.in.cfg.Readings.PromotionWithoutQuorum || g.in.cfg.Readings.PersistedCountsAsCommitted)) {
+	if p.forced ||
+		(p.promotion && (g.in.cfg.Readings.PromotionWithoutQuorum || g.in.cfg.Readings.PersistedCountsAsCommitted)) {
 		return true
 	}
 	required := p.config.Required
@@ -167,7 +170,9 @@ func (g *group) judge() {
 func (g *group) configured() {
 	for _, p := range g.peers {
 		for i, c := range p.copies {
-			if c.marking && g.committed.replica(p.id) != nil && g.committed.replica(p.id).synchronised(g.members[i].id) {
+			if c.marking &&
+				g.committed.replica(p.id) != nil &&
+				g.committed.replica(p.id).synchronised(g.members[i].id) {
 				c.marking = false
 			}
 		}
@@ -298,7 +303,10 @@ func (g *group) configure(p *peer, m Configure) {
 		return
 	}
 	if m.Config.replica(g.st.Replica) == nil {
-		g.in.log(41096, "Server", "Always On: The local replica of availability group '%s' is being removed. The instance of SQL Server failed to validate the integrity of the availability group configuration or the replica was removed from it.", g.st.Config.Name)
+		g.in.log(41096, "Server",
+			"Always On: The local replica of availability group '%s' is being removed. "+
+				"The instance of SQL Server failed to validate the integrity of the availability group configuration "+
+				"or the replica was removed from it.", g.st.Config.Name)
 		if !g.in.cfg.Readings.RemovedKeepsGroup {
 			g.remove()
 		}

@@ -59,20 +59,29 @@ func (in *Instance) mayContain(c CreateGroup) error {
 	case o.SeedSystem: // for the second group of a distributed one
 		return notInEdition()
 	case strings.ContainsAny(c.Name, `\/:*?"<>|`):
-		return msg(47146, 16, 1, "The name '%s' has characters that a contained availability group cannot have.", c.Name)
+		return msg(47146, 16, 1, "The name '%s' has characters that a contained availability group cannot have.",
+			c.Name)
 	case in.cfg.Readings.ContainedAlone && len(in.groups) > 0:
-		return msg(47123, 16, 1, "Cannot create contained availability group '%s', because another availability group exists.", c.Name)
+		return msg(47123, 16, 1,
+			"Cannot create contained availability group '%s', because another availability group exists.", c.Name)
 	}
 	for _, suffix := range []string{masterSuffix, msdbSuffix} {
 		name := c.Name + suffix
 		switch d := in.databaseByName(name); {
 		case slices.ContainsFunc(c.Databases, func(n string) bool { return equalName(n, name) }):
-			return msg(47147, 16, 1, "Do not list the contained system database '%s' in CREATE AVAILABILITY GROUP.", name)
+			return msg(47147, 16, 1, "Do not list the contained system database '%s' in CREATE AVAILABILITY GROUP.",
+				name)
 		case d == nil:
 		case !o.ReuseSystem:
-			return msg(47142, 16, 1, "The contained system database '%s' exists. Drop it, or use REUSE_SYSTEM_DATABASES.", name)
-		case d.content.server == nil || d.member != nil || d.state.Restoring || in.status(d) != dbOnline || d.state.Recovery != RecoveryFull:
-			return msg(47137, 16, 1, "Cannot create contained system database '%s' from the database of that name.", name)
+			return msg(47142, 16, 1,
+				"The contained system database '%s' exists. Drop it, or use REUSE_SYSTEM_DATABASES.", name)
+		case d.content.server == nil ||
+			d.member != nil ||
+			d.state.Restoring ||
+			in.status(d) != dbOnline ||
+			d.state.Recovery != RecoveryFull:
+			return msg(47137, 16, 1, "Cannot create contained system database '%s' from the database of that name.",
+				name)
 		}
 	}
 	return nil
@@ -96,12 +105,16 @@ func (in *Instance) refuseJoin(c *Configuration) *Error {
 	case !c.Contained || r == nil:
 		return nil
 	case in.cfg.Major < 16:
-		return msg(47127, 16, 1, "Cannot join contained availability group '%s', because this instance has no contained availability groups.", c.Name)
+		return msg(47127, 16, 1,
+			"Cannot join contained availability group '%s', because this instance has no contained "+
+				"availability groups.", c.Name)
 	case r.Availability != ConfigurationOnly && !in.containsGroups():
 		return notContainedInEdition()
 	case in.cfg.Readings.ContainedAlone && len(in.groups) > 0:
-		return msg(47125, 16, 1, "Cannot join contained availability group '%s', because another availability group exists.", c.Name)
-	case in.cfg.Readings.ContainedJoinsEmpty && slices.ContainsFunc(in.dbs, func(d *database) bool { return !d.isSystem() }):
+		return msg(47125, 16, 1,
+			"Cannot join contained availability group '%s', because another availability group exists.", c.Name)
+	case in.cfg.Readings.ContainedJoinsEmpty &&
+		slices.ContainsFunc(in.dbs, func(d *database) bool { return !d.isSystem() }):
 		return msg(47126, 16, 1, "Cannot join contained availability group '%s', because user databases exist.", c.Name)
 	}
 	return nil
@@ -137,8 +150,18 @@ func (in *Instance) newSystemDatabase(name string, server *ServerState, roles ..
 	c.forks = []Fork{{ID: in.rnd.guid(), Start: firstLSN, Forced: true}}
 	c.server = server
 	for _, role := range roles {
-		c.change(&Change{Op: OpPutPrincipal, Principal: &Principal{PrincipalRow: PrincipalRow{ID: c.nextPrincipal, Name: role, Type: "R",
-			TypeDesc: "DATABASE_ROLE", CreateDate: in.wall(), ModifyDate: in.wall(), OwnerID: 1}}})
+		c.change(&Change{
+			Op: OpPutPrincipal,
+			Principal: &Principal{PrincipalRow: PrincipalRow{
+				ID:         c.nextPrincipal,
+				Name:       role,
+				Type:       "R",
+				TypeDesc:   "DATABASE_ROLE",
+				CreateDate: in.wall(),
+				ModifyDate: in.wall(),
+				OwnerID:    1,
+			}},
+		})
 	}
 	return in.install(st, c.image(firstLSN))
 }

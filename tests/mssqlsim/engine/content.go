@@ -291,7 +291,9 @@ func (c *content) change(ch *Change) {
 		id := PrincipalID(ch.Object)
 		c.principals = slices.DeleteFunc(c.principals, func(p *Principal) bool { return p.ID == id })
 		c.permissions = slices.DeleteFunc(c.permissions, func(p *Permission) bool { return p.Grantee == id })
-		c.members = slices.DeleteFunc(c.members, func(m RoleMemberRow) bool { return m.MemberID == id || m.RoleID == id })
+		c.members = slices.DeleteFunc(c.members, func(m RoleMemberRow) bool {
+			return m.MemberID == id || m.RoleID == id
+		})
 	case OpPutPermission:
 		for i, p := range c.permissions {
 			if p.same(ch.Permission) {
@@ -321,9 +323,21 @@ func (c *content) change(ch *Change) {
 
 // image freezes the content.
 func (c *content) image(l LSN) *Image {
-	im := &Image{LSN: l, Modules: slices.Clone(c.modules), Principals: slices.Clone(c.principals),
-		Permissions: slices.Clone(c.permissions), Members: slices.Clone(c.members),
-		NextObject: c.nextObject, NextPrincipal: c.nextPrincipal, Forks: slices.Clone(c.forks), Bytes: c.bytes, Rewritten: c.rewritten, Properties: c.properties, Server: c.server, Keys: c.keys}
+	im := &Image{
+		LSN:           l,
+		Modules:       slices.Clone(c.modules),
+		Principals:    slices.Clone(c.principals),
+		Permissions:   slices.Clone(c.permissions),
+		Members:       slices.Clone(c.members),
+		NextObject:    c.nextObject,
+		NextPrincipal: c.nextPrincipal,
+		Forks:         slices.Clone(c.forks),
+		Bytes:         c.bytes,
+		Rewritten:     c.rewritten,
+		Properties:    c.properties,
+		Server:        c.server,
+		Keys:          c.keys,
+	}
 	for _, t := range c.tables {
 		ti := &TableImage{Def: t.def, NextRow: t.nextRow, Identity: t.identity}
 		for _, r := range t.rows {
@@ -339,9 +353,20 @@ func (c *content) image(l LSN) *Image {
 
 // contentOf thaws an image.
 func contentOf(im *Image) *content {
-	c := &content{modules: slices.Clone(im.Modules), principals: slices.Clone(im.Principals),
-		permissions: slices.Clone(im.Permissions), members: slices.Clone(im.Members),
-		nextObject: im.NextObject, nextPrincipal: im.NextPrincipal, forks: slices.Clone(im.Forks), bytes: im.Bytes, rewritten: im.Rewritten, properties: im.Properties, server: im.Server, keys: im.Keys}
+	c := &content{
+		modules:       slices.Clone(im.Modules),
+		principals:    slices.Clone(im.Principals),
+		permissions:   slices.Clone(im.Permissions),
+		members:       slices.Clone(im.Members),
+		nextObject:    im.NextObject,
+		nextPrincipal: im.NextPrincipal,
+		forks:         slices.Clone(im.Forks),
+		bytes:         im.Bytes,
+		rewritten:     im.Rewritten,
+		properties:    im.Properties,
+		server:        im.Server,
+		keys:          im.Keys,
+	}
 	for _, ti := range im.Tables {
 		t := &tableData{def: ti.Def, nextRow: ti.NextRow, identity: ti.Identity, rows: make([]tableRow, len(ti.Rows))}
 		for i := range ti.Rows {

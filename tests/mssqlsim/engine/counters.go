@@ -60,7 +60,13 @@ func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) 
 	}
 	var rows []CounterRow
 	add := func(object, counter, instance string, value int64, kind int) {
-		rows = append(rows, CounterRow{Object: "SQLServer:" + object, Counter: counter, Instance: Some(instance), Value: value, Type: kind})
+		rows = append(rows, CounterRow{
+			Object:   "SQLServer:" + object,
+			Counter:  counter,
+			Instance: Some(instance),
+			Value:    value,
+			Type:     kind,
+		})
 	}
 	l, uptime := in.done, int64(in.wall().Sub(in.started).Seconds())
 	add("Buffer Manager", "Buffer cache hit ratio", "", l.batches, counterFraction)
@@ -93,10 +99,16 @@ func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) 
 		}
 	}
 	addLog("_Total", allSize, allUsed, allGrowths)
-	return append(in.replicaCounters(rows), CounterRow{Object: "SQLPAL:Host Memory", Counter: "Total", Value: in.cfg.MemoryKB, Type: counterRaw}), nil
+	return append(in.replicaCounters(rows), CounterRow{
+		Object:  "SQLPAL:Host Memory",
+		Counter: "Total",
+		Value:   in.cfg.MemoryKB,
+		Type:    counterRaw,
+	}), nil
 }
 
-// filesOpen tells whether the server has the files of a database open. A secondary has them open also if it cannot be read.
+// filesOpen tells whether the server has the files of a database open. A secondary has them open also if
+// it cannot be read.
 func (in *Instance) filesOpen(d *database) bool {
 	status := in.status(d)
 	return status != dbOffline && status != dbRestoring && status != dbRecoveryPending
@@ -111,7 +123,8 @@ type FileStatsRow struct {
 	Size                                   int64
 }
 
-// FileStats is sys.dm_io_virtual_file_stats of all files. Each file is read once, when it is opened, and only logs are written.
+// FileStats is sys.dm_io_virtual_file_stats of all files. Each file is read once, when it is opened, and
+// only logs are written.
 func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, error) {
 	in.begin(now)
 	s := in.session(id)
@@ -123,7 +136,14 @@ func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, erro
 		if !in.filesOpen(d) {
 			continue
 		}
-		data := FileStatsRow{DatabaseID: s.idOf(d), FileID: 1, Reads: 1, ReadBytes: pageBytes, ReadStall: ioTime, Size: d.firstFileBytes()}
+		data := FileStatsRow{
+			DatabaseID: s.idOf(d),
+			FileID:     1,
+			Reads:      1,
+			ReadBytes:  pageBytes,
+			ReadStall:  ioTime,
+			Size:       d.firstFileBytes(),
+		}
 		log := data
 		log.FileID, log.Size = 2, in.logBytes(d)
 		log.Writes = d.load.writes

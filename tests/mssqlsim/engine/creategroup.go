@@ -52,17 +52,35 @@ func (in *Instance) CreateAvailabilityGroup(now time.Time, id SessionID, c Creat
 	clusterType := ClusterWSFC
 	set(&clusterType, o.ClusterType)
 	if clusterType == ClusterWSFC {
-		return 0, msg(41199, 16, 1, "The specified command is invalid because the WSFC cluster type is not available on Linux. Specify CLUSTER_TYPE = EXTERNAL or CLUSTER_TYPE = NONE.")
+		return 0, msg(41199, 16, 1,
+			"The specified command is invalid because the WSFC cluster type is not available on Linux. "+
+				"Specify CLUSTER_TYPE = EXTERNAL or CLUSTER_TYPE = NONE.")
 	}
 	if len([]rune(c.Name)) > maxGroupName {
-		return 0, msg(19544, 16, 1, "The availability group name '%s' is too long. With CLUSTER_TYPE = EXTERNAL or NONE it may have at most %d characters.", c.Name, maxGroupName)
+		return 0, msg(19544, 16, 1,
+			"The availability group name '%s' is too long. With CLUSTER_TYPE = EXTERNAL or NONE it may have at most "+
+				"%d characters.", c.Name, maxGroupName)
 	}
-	cfg := &Configuration{GroupID: in.rnd.guid(), ResourceID: in.rnd.guid(), Name: c.Name, ClusterType: clusterType, BackupPreference: 2, FailureLevel: 3, HealthTimeout: 30000, Basic: o.Basic, Contained: o.Contained, Major: in.cfg.Major}
+	cfg := &Configuration{
+		GroupID:          in.rnd.guid(),
+		ResourceID:       in.rnd.guid(),
+		Name:             c.Name,
+		ClusterType:      clusterType,
+		BackupPreference: 2,
+		FailureLevel:     3,
+		HealthTimeout:    30000,
+		Basic:            o.Basic,
+		Contained:        o.Contained,
+		Major:            in.cfg.Major,
+	}
 	if err := in.applyOptions(cfg, o); err != nil {
 		return 0, err
 	}
 	if len(c.Replicas) > maxReplicas {
-		return 0, msg(35233, 16, 1, "You cannot create an availability group containing %d availability replica(s).  The maximum number of availability replicas in an availability group %s is %d.", len(c.Replicas), "(excluding configuration-only replicas)", maxReplicas)
+		return 0, msg(35233, 16, 1,
+			"You cannot create an availability group containing %d availability replica(s).  The maximum number of "+
+				"availability replicas in an availability group %s is %d.",
+			len(c.Replicas), "(excluding configuration-only replicas)", maxReplicas)
 	}
 	for _, r := range c.Replicas {
 		if err := in.addReplica(cfg, r); err != nil {
@@ -71,10 +89,15 @@ func (in *Instance) CreateAvailabilityGroup(now time.Time, id SessionID, c Creat
 	}
 	local := cfg.replicaOn(in.srv.ServerName)
 	if local == nil {
-		return 0, msg(35237, 16, 1, "None of the specified replicas for availability group %s maps to the instance of SQL Server to which you are connected.  Reenter the command, specifying this server instance to host one of the replicas.  This replica will be the initial primary replica.", c.Name)
+		return 0, msg(35237, 16, 1,
+			"None of the specified replicas for availability group %s maps to the instance of SQL Server to which "+
+				"you are connected.  Reenter the command, specifying this server instance to host one of the "+
+				"replicas.  This replica will be the initial primary replica.", c.Name)
 	}
 	if local.Availability == ConfigurationOnly {
-		return 0, msg(47109, 16, 1, "Availability group '%s' cannot be created on a configuration-only replica. Configuration-only replicas cannot become primary.", c.Name)
+		return 0, msg(47109, 16, 1,
+			"Availability group '%s' cannot be created on a configuration-only replica. "+
+				"Configuration-only replicas cannot become primary.", c.Name)
 	}
 	if err := in.checkLimits(cfg); err != nil {
 		return 0, err
@@ -104,7 +127,14 @@ func (in *Instance) CreateAvailabilityGroup(now time.Time, id SessionID, c Creat
 		cfg.Sequence = 1
 	}
 	cfg.Primary = local.ID
-	st := &GroupState{Config: cfg, Committed: cfg.Sequence, Replica: local.ID, Created: in.wall(), Grantor: s.login, Owner: s.login}
+	st := &GroupState{
+		Config:    cfg,
+		Committed: cfg.Sequence,
+		Replica:   local.ID,
+		Created:   in.wall(),
+		Grantor:   s.login,
+		Owner:     s.login,
+	}
 	in.persist(PutGroup{State: st})
 	g := in.newGroup(st)
 	in.groups = append(in.groups, g)
@@ -130,7 +160,9 @@ func (in *Instance) CreateAvailabilityGroup(now time.Time, id SessionID, c Creat
 }
 
 func notInEdition() error {
-	return msg(41199, 16, 1, "The specified command is invalid because the Always On Availability Groups feature that it needs is not supported by this edition of SQL Server.")
+	return msg(41199, 16, 1,
+		"The specified command is invalid because the Always On Availability Groups feature that it needs is not "+
+			"supported by this edition of SQL Server.")
 }
 
 func listenersOf(l *ListenerSpec) []Listener {
@@ -153,7 +185,8 @@ func (in *Instance) applyOptions(cfg *Configuration, o GroupOptions) error {
 		return msg(102, 15, 1, "Incorrect syntax near '%d'.", *o.HealthCheckTimeout)
 	}
 	if o.WriteLeaseSeconds != nil && (*o.WriteLeaseSeconds <= 0 || *o.WriteLeaseSeconds > 1<<31-1) {
-		return msg(47118, 16, 1, "The write lease validity %d of availability group '%s' is invalid.", *o.WriteLeaseSeconds, cfg.Name)
+		return msg(47118, 16, 1, "The write lease validity %d of availability group '%s' is invalid.",
+			*o.WriteLeaseSeconds, cfg.Name)
 	}
 	if cfg.Basic && o.RequiredSecondaries != nil && *o.RequiredSecondaries > 0 {
 		return notInEdition()
@@ -181,7 +214,10 @@ func (in *Instance) checkRequired(cfg *Configuration, n int) error {
 		}
 	}
 	if n < 0 || n > max(0, sync-1) {
-		return msg(35248, 16, 1, "Invalid value for REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT of availability group '%s': %d. It must not be larger than the number of synchronous secondary replicas, %d.", cfg.Name, n, max(0, sync-1))
+		return msg(35248, 16, 1,
+			"Invalid value for REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT of availability group '%s': %d. "+
+				"It must not be larger than the number of synchronous secondary replicas, %d.",
+			cfg.Name, n, max(0, sync-1))
 	}
 	if witness && n > 0 && sync > 2 {
 		return in.witnessRule(cfg)
@@ -190,7 +226,10 @@ func (in *Instance) checkRequired(cfg *Configuration, n int) error {
 }
 
 func (in *Instance) witnessRule(cfg *Configuration) error {
-	return msg(47108, 16, 1, "The configuration of availability group '%s' is not valid with a configuration-only replica: at most two synchronous replicas and REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0 are allowed.", cfg.Name)
+	return msg(47108, 16, 1,
+		"The configuration of availability group '%s' is not valid with a configuration-only replica: "+
+			"at most two synchronous replicas and REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0 are allowed.",
+		cfg.Name)
 }
 
 // checkLimits are the numbers of replicas (FG 1.2, 8).
@@ -210,11 +249,18 @@ func (in *Instance) checkLimits(cfg *Configuration) error {
 	}
 	switch {
 	case data > maxReplicas:
-		return msg(35223, 16, 0, "Cannot add %d availability replica(s) to availability group '%s'. The availability group already contains %d replica(s), and the maximum number of replicas supported in an availability group is %d.", 1, cfg.Name, data-1, maxReplicas)
+		return msg(35223, 16, 0,
+			"Cannot add %d availability replica(s) to availability group '%s'. "+
+				"The availability group already contains %d replica(s), and the maximum number of replicas supported "+
+				"in an availability group is %d.", 1, cfg.Name, data-1, maxReplicas)
 	case sync > in.maxSync():
-		return msg(35212, 16, 1, "The %s operation is not allowed by the current availability-group configuration.  This operation would exceed the maximum number of %d synchronous-commit availability replicas in availability group '%s'.", "CREATE/ALTER", in.maxSync(), cfg.Name)
+		return msg(35212, 16, 1,
+			"The %s operation is not allowed by the current availability-group configuration.  This operation would "+
+				"exceed the maximum number of %d synchronous-commit availability replicas in availability group '%s'.",
+			"CREATE/ALTER", in.maxSync(), cfg.Name)
 	case witness > 1:
-		return msg(47107, 16, 1, "The availability group '%s' cannot have more than one configuration-only replica.", cfg.Name)
+		return msg(47107, 16, 1, "The availability group '%s' cannot have more than one configuration-only replica.",
+			cfg.Name)
 	case witness == 1 && sync > 2:
 		return in.witnessRule(cfg)
 	}
@@ -225,22 +271,44 @@ func (in *Instance) checkLimits(cfg *Configuration) error {
 func (in *Instance) addReplica(cfg *Configuration, spec ReplicaSpec) error {
 	name := cfg.Name
 	if cfg.replicaOn(spec.Server) != nil {
-		return msg(35234, 16, 1, "Database name or replica name '%s' was specified more than once for availability group '%s'.", spec.Server, name)
+		return msg(35234, 16, 1,
+			"Database name or replica name '%s' was specified more than once for availability group '%s'.",
+			spec.Server, name)
 	}
-	r := Replica{ID: in.rnd.guid(), Server: spec.Server, BackupPriority: 50, SessionTimeout: 10, PrimaryConnections: 2, Created: in.wall(), Modified: in.wall()}
+	r := Replica{
+		ID:                 in.rnd.guid(),
+		Server:             spec.Server,
+		BackupPriority:     50,
+		SessionTimeout:     10,
+		PrimaryConnections: 2,
+		Created:            in.wall(),
+		Modified:           in.wall(),
+	}
 	if spec.EndpointURL == nil {
-		return msg(35236, 15, 1, "The endpoint URL was not specified for the availability replica hosted by server instance '%s'.  Reenter the command, specifying the endpoint URL of this instance of SQL Server.", spec.Server)
+		return msg(35236, 15, 1,
+			"The endpoint URL was not specified for the availability replica hosted by server instance '%s'.  "+
+				"Reenter the command, specifying the endpoint URL of this instance of SQL Server.", spec.Server)
 	}
 	if spec.Availability == nil {
-		return msg(41198, 16, 0, "Cannot add replica '%s' to the availability group '%s'. You must specify the AVAILABILITY_MODE option for each replica.", spec.Server, name)
+		return msg(41198, 16, 0,
+			"Cannot add replica '%s' to the availability group '%s'. You must specify the AVAILABILITY_MODE option "+
+				"for each replica.", spec.Server, name)
 	}
 	r.Availability = *spec.Availability
 	if r.Availability == ConfigurationOnly {
 		if cfg.ClusterType == ClusterWSFC || in.cfg.Major < 14 {
-			return msg(47110, 16, 1, "The configuration-only replica '%s' is not allowed in availability group '%s' with this cluster type.", spec.Server, name)
+			return msg(47110, 16, 1,
+				"The configuration-only replica '%s' is not allowed in availability group '%s' with this cluster type.",
+				spec.Server, name)
 		}
-		if spec.Failover != nil || spec.SeedingAutomatic != nil || spec.BackupPriority != nil || spec.SecondaryConnections != nil || spec.PrimaryConnections != nil ||
-			spec.ReadOnlyRoutingURL != nil || spec.ReadWriteRoutingURL != nil || spec.ReadOnlyRoutingList != nil {
+		if spec.Failover != nil ||
+			spec.SeedingAutomatic != nil ||
+			spec.BackupPriority != nil ||
+			spec.SecondaryConnections != nil ||
+			spec.PrimaryConnections != nil ||
+			spec.ReadOnlyRoutingURL != nil ||
+			spec.ReadWriteRoutingURL != nil ||
+			spec.ReadOnlyRoutingList != nil {
 			return configurationOnlyOptions(name, spec.Server)
 		}
 		r.Failover = FailoverManual
@@ -248,14 +316,17 @@ func (in *Instance) addReplica(cfg *Configuration, spec ReplicaSpec) error {
 			r.Failover = FailoverExternal
 		}
 	} else if spec.Failover == nil {
-		return msg(41197, 16, 0, "The FAILOVER_MODE option has not been specified for the replica '%s' in availability group '%s'. Reenter the command, specifying a failover mode for the replica.", spec.Server, name)
+		return msg(41197, 16, 0,
+			"The FAILOVER_MODE option has not been specified for the replica '%s' in availability group '%s'. "+
+				"Reenter the command, specifying a failover mode for the replica.", spec.Server, name)
 	}
 	if err := in.changeReplica(cfg, &r, spec); err != nil {
 		return err
 	}
 	for i := range cfg.Replicas {
 		if strings.EqualFold(cfg.Replicas[i].EndpointURL, r.EndpointURL) {
-			return msg(35235, 16, 1, "The endpoint '%s' was specified more than once for availability group '%s'.", r.EndpointURL, name)
+			return msg(35235, 16, 1, "The endpoint '%s' was specified more than once for availability group '%s'.",
+				r.EndpointURL, name)
 		}
 	}
 	cfg.Replicas = append(cfg.Replicas, r)
@@ -263,7 +334,9 @@ func (in *Instance) addReplica(cfg *Configuration, spec ReplicaSpec) error {
 }
 
 func configurationOnlyOptions(group, server string) error {
-	return msg(47112, 16, 1, "Configuration-only replica '%s' of availability group '%s' accepts only the ENDPOINT_URL, AVAILABILITY_MODE and SESSION_TIMEOUT options.", server, group)
+	return msg(47112, 16, 1,
+		"Configuration-only replica '%s' of availability group '%s' accepts only the ENDPOINT_URL, "+
+			"AVAILABILITY_MODE and SESSION_TIMEOUT options.", server, group)
 }
 
 // changeReplica checks and sets the given options on a replica.
@@ -271,28 +344,40 @@ func (in *Instance) changeReplica(cfg *Configuration, r *Replica, spec ReplicaSp
 	name := cfg.Name
 	if spec.EndpointURL != nil {
 		if _, _, ok := parseEndpointURL(*spec.EndpointURL); !ok {
-			return msg(35232, 16, 1, "The specified endpoint URL '%s' is not valid.  Reenter the command and specify the correct URL.  For information about specifying the endpoint URL for an availability replica, see SQL Server Books Online.", *spec.EndpointURL)
+			return msg(35232, 16, 1,
+				"The specified endpoint URL '%s' is not valid.  Reenter the command and specify the correct URL.  "+
+					"For information about specifying the endpoint URL for an availability replica, "+
+					"see SQL Server Books Online.", *spec.EndpointURL)
 		}
 		r.EndpointURL = *spec.EndpointURL
 	}
 	if spec.Failover != nil {
 		switch {
 		case cfg.ClusterType == ClusterExternal && *spec.Failover != FailoverExternal:
-			return msg(47102, 16, 1, "The failover mode of replica '%s' in availability group '%s' is not valid: CLUSTER_TYPE = EXTERNAL supports only FAILOVER_MODE = EXTERNAL.", r.Server, name)
+			return msg(47102, 16, 1,
+				"The failover mode of replica '%s' in availability group '%s' is not valid: "+
+					"CLUSTER_TYPE = EXTERNAL supports only FAILOVER_MODE = EXTERNAL.", r.Server, name)
 		case cfg.ClusterType == ClusterNone && *spec.Failover != FailoverManual:
-			return msg(47101, 16, 1, "The failover mode of replica '%s' in availability group '%s' is not valid: CLUSTER_TYPE = NONE supports only FAILOVER_MODE = MANUAL.", r.Server, name)
+			return msg(47101, 16, 1,
+				"The failover mode of replica '%s' in availability group '%s' is not valid: "+
+					"CLUSTER_TYPE = NONE supports only FAILOVER_MODE = MANUAL.", r.Server, name)
 		}
 		r.Failover = *spec.Failover
 	}
 	if spec.SessionTimeout != nil {
 		if *spec.SessionTimeout < 5 {
-			return msg(35214, 16, 0, "The %s operation failed for availability replica '%s'.  The minimum value for session timeout is %d.  Retry the operation specifying a valid session-timeout value.", "CREATE/ALTER", r.Server, 5)
+			return msg(35214, 16, 0,
+				"The %s operation failed for availability replica '%s'.  The minimum value for session timeout is "+
+					"%d.  Retry the operation specifying a valid session-timeout value.", "CREATE/ALTER", r.Server, 5)
 		}
 		r.SessionTimeout = *spec.SessionTimeout
 	}
 	if spec.BackupPriority != nil {
 		if *spec.BackupPriority < 0 || *spec.BackupPriority > 100 {
-			return msg(35209, 16, 1, "The %s operation failed for availability replica '%s', because the backup priority value is outside the valid range.  The valid range is between %d and %d, inclusive.  Set the backup priority to a value within this range, and retry the operation.", "CREATE/ALTER", r.Server, 0, 100)
+			return msg(35209, 16, 1,
+				"The %s operation failed for availability replica '%s', because the backup priority value is outside "+
+					"the valid range.  The valid range is between %d and %d, inclusive.  Set the backup priority to "+
+					"a value within this range, and retry the operation.", "CREATE/ALTER", r.Server, 0, 100)
 		}
 		r.BackupPriority = *spec.BackupPriority
 	}
@@ -310,7 +395,10 @@ func (in *Instance) changeReplica(cfg *Configuration, r *Replica, spec ReplicaSp
 		for _, set := range spec.ReadOnlyRoutingList {
 			for _, n := range set {
 				if cfg.replicaOn(n) == nil && !equalName(n, r.Server) {
-					return msg(19403, 16, 0, "The availability replica '%s' specified in the read-only routing list for availability replica '%s' does not exist. Only availability replicas that belong to the specified availability group '%s' can be added to this list.", n, r.Server, name)
+					return msg(19403, 16, 0,
+						"The availability replica '%s' specified in the read-only routing list for availability "+
+							"replica '%s' does not exist. Only availability replicas that belong to the specified "+
+							"availability group '%s' can be added to this list.", n, r.Server, name)
 				}
 			}
 		}
@@ -323,32 +411,50 @@ func (in *Instance) changeReplica(cfg *Configuration, r *Replica, spec ReplicaSp
 func (in *Instance) joinable(s *session, name string) (*database, error) {
 	d := in.databaseByName(name)
 	if d == nil {
-		return nil, msg(35238, 16, 1, "Database '%s' does not exist on this server instance. Make sure that the name is entered correctly.", name)
+		return nil, msg(35238, 16, 1,
+			"Database '%s' does not exist on this server instance. Make sure that the name is entered correctly.", name)
 	}
 	no := func(number int32, why string) (*database, error) {
 		return nil, Errors{msg(number, 16, 1, "Database \"%s\" %s", name, why)}
 	}
 	switch {
 	case d.isSystem():
-		return nil, msg(35249, 16, 1, "An attempt to add or join a system database, '%s', to an availability group failed. Specify only user databases for this operation.", name)
+		return nil, msg(35249, 16, 1,
+			"An attempt to add or join a system database, '%s', to an availability group failed. "+
+				"Specify only user databases for this operation.", name)
 	case !in.mayAlter(s, d):
 		return nil, msg(15247, 16, 1, "User does not have permission to perform this action.")
 	case d.member != nil || (!d.state.Group.IsZero() && d.state.Joined):
-		return nil, msg(35244, 16, 1, "Database '%s' cannot be added to availability group. The database is currently joined to an availability group.", name)
+		return nil, msg(35244, 16, 1,
+			"Database '%s' cannot be added to availability group. "+
+				"The database is currently joined to an availability group.", name)
 	case d.member == nil && d.state.Restoring: // also what REMOVE DATABASE has left, which may read ONLINE
 		return nil, Errors{msg(927, 14, 2, "Database '%s' cannot be opened. It is in the middle of a restore.", name)}
 	case in.status(d) != dbOnline:
 		return no(1467, "cannot be added to an availability group: it is not online.")
 	case d.state.Recovery != RecoveryFull:
-		return no(1465, "database is not in full recovery mode on each of the server instances. The full recovery model is required for a database to participate in database mirroring or in an availability group.")
+		return no(1465,
+			"database is not in full recovery mode on each of the server instances. "+
+				"The full recovery model is required for a database to participate in database mirroring or in an "+
+				"availability group.")
 	case d.state.ReadOnly:
-		return no(1466, "database is read-only on one of the server instances which is incompatible with participating in database mirroring or in an availability group.")
+		return no(1466,
+			"database is read-only on one of the server instances which is incompatible with participating in "+
+				"database mirroring or in an availability group.")
 	case d.state.AutoClose:
-		return no(1469, "database is in auto close mode on one of the server instances which is incompatible with participating in database mirroring or in an availability group.")
+		return no(1469,
+			"database is in auto close mode on one of the server instances which is incompatible with participating "+
+				"in database mirroring or in an availability group.")
 	case d.state.UserAccess != 0:
-		return no(1488, "database is in single user mode which is incompatible with participating in database mirroring or in an availability group.")
+		return no(1488,
+			"database is in single user mode which is incompatible with participating in database mirroring or in an "+
+				"availability group.")
 	case d.state.FullBackup == 0 || d.state.Bulk:
-		return no(1475, "might contain bulk logged changes that have not been backed up. Take a log backup on the principal database or primary database. Then restore this backup either on the mirror database to enable database mirroring or on every secondary database to enable you to join it to the availability group.")
+		return no(1475,
+			"might contain bulk logged changes that have not been backed up. "+
+				"Take a log backup on the principal database or primary database. "+
+				"Then restore this backup either on the mirror database to enable database mirroring or on every "+
+				"secondary database to enable you to join it to the availability group.")
 	}
 	return d, nil
 }
@@ -375,7 +481,11 @@ func (g *group) enlist(dbs []*database, w *wait) {
 		}
 	}, w)
 	for _, d := range dbs {
-		in.log(1480, "Server", "The availability group database \"%s\" is changing roles from \"%s\" to \"%s\" because the mirroring session or availability group failed over due to role synchronization. This is an informational message only. No user action is required.", d.state.Name, "RESOLVING", "PRIMARY")
+		in.log(1480, "Server",
+			"The availability group database \"%s\" is changing roles from \"%s\" to \"%s\" because the mirroring "+
+				"session or availability group failed over due to role synchronization. "+
+				"This is an informational message only. No user action is required.",
+			d.state.Name, "RESOLVING", "PRIMARY")
 	}
 	g.judge()
 }
@@ -387,10 +497,16 @@ func (in *Instance) onPrimary(id SessionID, name string) (*group, error) {
 		return nil, err
 	}
 	if g.role != RolePrimary {
-		return nil, msg(41140, 16, 0, "Availability group '%s' cannot process the ALTER AVAILABILITY GROUP command, because the local availability replica is not the primary replica.  Connect to the server instance that is currently hosting the primary replica of this availability group, and rerun the command.", name)
+		return nil, msg(41140, 16, 0,
+			"Availability group '%s' cannot process the ALTER AVAILABILITY GROUP command, "+
+				"because the local availability replica is not the primary replica.  Connect to the server instance "+
+				"that is currently hosting the primary replica of this availability group, and rerun the command.",
+			name)
 	}
 	if g.superseded {
-		return nil, msg(41190, 16, 1, "Availability group '%s' failed to process the command.  The local availability replica is not in a state that could process the command.", name)
+		return nil, msg(41190, 16, 1,
+			"Availability group '%s' failed to process the command.  The local availability replica is not in a "+
+				"state that could process the command.", name)
 	}
 	return g, nil
 }
@@ -484,10 +600,14 @@ func (in *Instance) RemoveDatabase(now time.Time, id SessionID, name string, dat
 	for _, n := range databases {
 		i := slices.IndexFunc(g.st.Config.Databases, func(d GroupDatabase) bool { return equalName(d.Name, n) })
 		if i < 0 {
-			return 0, msg(35281, 16, 1, "Database '%s' cannot be removed from availability group '%s'.  The database is not joined to the specified availability group.  Verify that the database name and the availability group name are correct, then retry the operation.", n, name)
+			return 0, msg(35281, 16, 1,
+				"Database '%s' cannot be removed from availability group '%s'.  The database is not joined to the "+
+					"specified availability group.  Verify that the database name and the availability group name "+
+					"are correct, then retry the operation.", n, name)
 		}
 		if g.st.Config.isSystem(n) {
-			return 0, msg(47135, 16, 1, "The contained system database '%s' cannot be removed from availability group '%s'.", n, name)
+			return 0, msg(47135, 16, 1,
+				"The contained system database '%s' cannot be removed from availability group '%s'.", n, name)
 		}
 		ids = append(ids, g.st.Config.Databases[i].ID)
 	}
@@ -511,7 +631,11 @@ func (in *Instance) AddReplica(now time.Time, id SessionID, name string, specs [
 	cfg := g.st.Config.clone()
 	for _, r := range specs {
 		if cfg.replicaOn(r.Server) != nil {
-			return 0, msg(35282, 16, 1, "Availability replica '%s' cannot be added to availability group '%s'.  The availability group already contains an availability replica with the specified name.  Verify that the availability replica name and the availability group name are correct, then retry the operation.", r.Server, name)
+			return 0, msg(35282, 16, 1,
+				"Availability replica '%s' cannot be added to availability group '%s'.  The availability group "+
+					"already contains an availability replica with the specified name.  Verify that the availability "+
+					"replica name and the availability group name are correct, then retry the operation.",
+				r.Server, name)
 		}
 		if err := in.addReplica(cfg, r); err != nil {
 			return 0, err
@@ -536,11 +660,22 @@ func (in *Instance) ModifyReplica(now time.Time, id SessionID, name string, spec
 	cfg := g.st.Config.clone()
 	r := cfg.replicaOn(spec.Server)
 	if r == nil {
-		return 0, msg(35210, 16, 1, "Failed to modify options for availability replica '%s' in availability group '%s'.  The specified availability group does not contain an availability replica with specified name.  Verify that availability group name and availability replica name are correct, then retry the operation.", spec.Server, name)
+		return 0, msg(35210, 16, 1,
+			"Failed to modify options for availability replica '%s' in availability group '%s'.  The specified "+
+				"availability group does not contain an availability replica with specified name.  Verify that "+
+				"availability group name and availability replica name are correct, then retry the operation.",
+			spec.Server, name)
 	}
 	only := r.Availability == ConfigurationOnly
-	if only && (spec.Failover != nil || spec.SeedingAutomatic != nil || spec.BackupPriority != nil || spec.SecondaryConnections != nil || spec.PrimaryConnections != nil ||
-		spec.ReadOnlyRoutingURL != nil || spec.ReadWriteRoutingURL != nil || spec.ReadOnlyRoutingList != nil) {
+	if only &&
+		(spec.Failover != nil ||
+			spec.SeedingAutomatic != nil ||
+			spec.BackupPriority != nil ||
+			spec.SecondaryConnections != nil ||
+			spec.PrimaryConnections != nil ||
+			spec.ReadOnlyRoutingURL != nil ||
+			spec.ReadWriteRoutingURL != nil ||
+			spec.ReadOnlyRoutingList != nil) {
 		return 0, configurationOnlyOptions(name, r.Server)
 	}
 	if spec.Availability != nil && (only != (*spec.Availability == ConfigurationOnly)) {
@@ -598,9 +733,17 @@ func (in *Instance) RemoveReplica(now time.Time, id SessionID, name string, serv
 		r := cfg.replicaOn(n)
 		switch {
 		case r == nil:
-			return 0, msg(35283, 16, 1, "Availability replica '%s' cannot be removed from availability group '%s'. The availability group does not contain an availability replica with the specified name. Verify the availability replica and availability group names are correct, then retry the operation.", n, name)
+			return 0, msg(35283, 16, 1,
+				"Availability replica '%s' cannot be removed from availability group '%s'. "+
+					"The availability group does not contain an availability replica with the specified name. "+
+					"Verify the availability replica and availability group names are correct, "+
+					"then retry the operation.", n, name)
 		case r.ID == g.st.Replica:
-			return 0, msg(35284, 16, 1, "Availability replica '%s' cannot be removed from availability group '%s', because this replica is on the local instance of SQL Server.  If the local availability replica is a secondary replica, connect to the server instance that is currently hosting the primary replica, and re-run the command.", n, name)
+			return 0, msg(35284, 16, 1,
+				"Availability replica '%s' cannot be removed from availability group '%s', "+
+					"because this replica is on the local instance of SQL Server.  If the local availability replica "+
+					"is a secondary replica, connect to the server instance that is currently hosting the primary "+
+					"replica, and re-run the command.", n, name)
 		}
 		ids = append(ids, r.ID)
 	}
@@ -624,7 +767,13 @@ func (in *Instance) RemoveReplica(now time.Time, id SessionID, name string, serv
 }
 
 // AlterListener is ADD, MODIFY, RESTART and REMOVE LISTENER.
-func (in *Instance) AlterListener(now time.Time, id SessionID, name string, verb ListenerVerb, l ListenerSpec) (WaitID, error) {
+func (in *Instance) AlterListener(
+	now time.Time,
+	id SessionID,
+	name string,
+	verb ListenerVerb,
+	l ListenerSpec,
+) (WaitID, error) {
 	in.begin(now)
 	g, err := in.onPrimary(id, name)
 	if err != nil {
@@ -666,7 +815,8 @@ func (in *Instance) DropAvailabilityGroup(now time.Time, id SessionID, name stri
 	}
 	g := in.groupByName(name)
 	if g == nil || !in.mayAlterGroup(s, g.id()) {
-		return 0, msg(15151, 16, 1, "Cannot drop the availability group '%s', because it does not exist or you do not have permission.", name)
+		return 0, msg(15151, 16, 1,
+			"Cannot drop the availability group '%s', because it does not exist or you do not have permission.", name)
 	}
 	if g.role == RolePrimary {
 		for _, m := range g.members {
@@ -687,7 +837,9 @@ func (in *Instance) DropAvailabilityGroup(now time.Time, id SessionID, name stri
 		}
 		for _, p := range g.proposals {
 			for _, w := range p.waits {
-				in.complete(w, msg(41190, 16, 1, "Availability group '%s' failed to process the command.  The local availability replica is not in a state that could process the command.", name))
+				in.complete(w, msg(41190, 16, 1,
+					"Availability group '%s' failed to process the command.  The local availability replica is not "+
+						"in a state that could process the command.", name))
 			}
 		}
 	} else {
@@ -716,7 +868,8 @@ func (in *Instance) SetGroupOwner(now time.Time, id SessionID, name, login strin
 	}
 	p := in.principalByName(login)
 	if p == nil {
-		return msg(15151, 16, 1, "Cannot find the principal '%s', because it does not exist or you do not have permission.", login)
+		return msg(15151, 16, 1,
+			"Cannot find the principal '%s', because it does not exist or you do not have permission.", login)
 	}
 	g.put(func(st *GroupState) { st.Owner = p.ID })
 	return nil
@@ -735,7 +888,9 @@ func (in *Instance) GrantCreateAnyDatabase(now time.Time, id SessionID, name str
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
 	if g.local().Availability == ConfigurationOnly {
-		return msg(47111, 16, 1, "Configuration-only replicas of availability group '%s' cannot be granted the permission to create databases.", name)
+		return msg(47111, 16, 1,
+			"Configuration-only replicas of availability group '%s' cannot be granted the permission to "+
+				"create databases.", name)
 	}
 	g.put(func(st *GroupState) {
 		st.CreateAny = grant

@@ -35,7 +35,13 @@ func (in *Instance) PutCredential(now time.Time, id SessionID, name, identity st
 	}
 	in.changeState(s.inside, func(st *ServerState) {
 		if create {
-			st.Credentials = append(slices.Clone(st.Credentials), Credential{ID: 65536 + st.NextCert, Name: name, Identity: identity, Created: in.wall(), Modified: in.wall()})
+			st.Credentials = append(slices.Clone(st.Credentials), Credential{
+				ID:       65536 + st.NextCert,
+				Name:     name,
+				Identity: identity,
+				Created:  in.wall(),
+				Modified: in.wall(),
+			})
 			st.NextCert++
 			return
 		}
@@ -56,7 +62,9 @@ func (in *Instance) DropCredential(now time.Time, id SessionID, name string) err
 	if i < 0 || !in.can(s, "ALTER ANY CREDENTIAL") {
 		return cannotFind("credential", name)
 	}
-	in.changeState(s.inside, func(st *ServerState) { st.Credentials = slices.Delete(slices.Clone(st.Credentials), i, i+1) })
+	in.changeState(s.inside, func(st *ServerState) {
+		st.Credentials = slices.Delete(slices.Clone(st.Credentials), i, i+1)
+	})
 	return nil
 }
 

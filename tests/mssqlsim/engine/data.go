@@ -24,10 +24,14 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 	case dbOffline:
 		return msg(942, 14, 4, "Database '%s' cannot be opened because it is offline.", name)
 	case dbSuspect:
-		return msg(926, 14, 1, "Database '%s' cannot be opened. It has been marked SUSPECT by recovery. See the SQL Server errorlog for more information.", name)
+		return msg(926, 14, 1,
+			"Database '%s' cannot be opened. It has been marked SUSPECT by recovery. "+
+				"See the SQL Server errorlog for more information.", name)
 	}
 	if d.pending || in.locked(d) {
-		return msg(945, 14, 2, "Database '%s' cannot be opened due to inaccessible files or insufficient memory or disk space.  See the SQL Server errorlog for details.", name)
+		return msg(945, 14, 2,
+			"Database '%s' cannot be opened due to inaccessible files or insufficient memory or disk space.  See the "+
+				"SQL Server errorlog for details.", name)
 	}
 	if m := d.member; m != nil {
 		if err := m.usable(s, write); err != nil {
@@ -113,7 +117,14 @@ func (in *Instance) Scan(now time.Time, id SessionID, db DatabaseID, table Objec
 
 // Seek finds the row with the given values of a key (index into Table.Keys, unique keys only); a
 // nil row means that there is none.
-func (in *Instance) Seek(now time.Time, id SessionID, db DatabaseID, table ObjectID, key int, values Row) (RowID, Row, error) {
+func (in *Instance) Seek(
+	now time.Time,
+	id SessionID,
+	db DatabaseID,
+	table ObjectID,
+	key int,
+	values Row,
+) (RowID, Row, error) {
 	_, v, err := in.open(now, id, db, false)
 	if err != nil {
 		return 0, nil, err

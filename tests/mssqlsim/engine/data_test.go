@@ -71,7 +71,10 @@ func TestSavepointsAndRollback(t *testing.T) {
 		d, _ := in.LookupDatabase("db")
 		tb, _ := in.LookupTable(now, s.id, d, "dbo", "t")
 		add := func(k int32) {
-			if _, err := in.Insert(now, s.id, d, tb.ID, engine.Row{sqltypes.NewInt(k), sqltypes.NewInt(0)}); err != nil {
+			if _, err := in.Insert(now, s.id, d, tb.ID, engine.Row{
+				sqltypes.NewInt(k),
+				sqltypes.NewInt(0),
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -148,7 +151,11 @@ func TestIdentityContinuesOnTheNewPrimary(t *testing.T) {
 				return 0, err
 			}
 			if tb == nil {
-				oid, err := in.CreateTable(now, id, d, engine.Table{Schema: "dbo", Name: "i", Columns: []engine.Column{{Name: "id", Type: sqltypes.TInt, Identity: true, Seed: 10, Step: 5}}})
+				oid, err := in.CreateTable(now, id, d, engine.Table{
+					Schema:  "dbo",
+					Name:    "i",
+					Columns: []engine.Column{{Name: "id", Type: sqltypes.TInt, Identity: true, Seed: 10, Step: 5}},
+				})
 				if err != nil {
 					return 0, err
 				}
@@ -191,23 +198,41 @@ func TestLogins(t *testing.T) {
 		a.do(a.run, func(in *engine.Instance) { _, err = in.Login(a.c.now, r) })
 		return err
 	}
-	wantNumber(t, "weak password", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return 0, in.CreateLogin(now, id, engine.LoginSpec{Name: "w", Password: ptr("password")})
-	}), 33064)
+	wantNumber(t, "weak password",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return 0, in.CreateLogin(now, id, engine.LoginSpec{Name: "w", Password: ptr("password")})
+		}), 33064)
 	wantNumber(t, "wrong password", login(engine.LoginRequest{User: "u", Password: "x"}), 18456)
 	wantNumber(t, "unknown login", login(engine.LoginRequest{User: "nobody", Password: "x"}), 18456)
-	wantNumber(t, "no user in the database", login(engine.LoginRequest{User: "u", Password: "Passw0rd!u", Database: "db"}), 18456)
-	wantNumber(t, "no sysadmin on the administrator connection", login(engine.LoginRequest{User: "u", Password: "Passw0rd!u", Admin: true}), 18456)
+	wantNumber(t, "no user in the database", login(engine.LoginRequest{
+		User:     "u",
+		Password: "Passw0rd!u",
+		Database: "db",
+	}), 18456)
+	wantNumber(t, "no sysadmin on the administrator connection", login(engine.LoginRequest{
+		User:     "u",
+		Password: "Passw0rd!u",
+		Admin:    true,
+	}), 18456)
 	if err := login(engine.LoginRequest{User: "U", Password: "Passw0rd!u"}); err != nil {
 		t.Fatalf("names are case-insensitive: %v", err)
 	}
 	s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-		return errors.Join(in.UseDatabase(now, id, "db"), in.CreateUser(now, id, engine.UserSpec{Name: "u", Login: ptr("u")}), in.AlterRole(now, id, "db_datareader", "u", true), in.UseDatabase(now, id, "master"))
+		return errors.Join(
+			in.UseDatabase(now, id, "db"),
+			in.CreateUser(now, id, engine.UserSpec{Name: "u", Login: ptr("u")}),
+			in.AlterRole(now, id, "db_datareader", "u", true),
+			in.UseDatabase(now, id, "master"),
+		)
 	})
 	var u engine.SessionID
 	a.do(a.run, func(in *engine.Instance) {
 		var err error
-		if u, err = in.Login(a.c.now, engine.LoginRequest{User: "u", Password: "Passw0rd!u", Database: "db"}); err != nil {
+		if u, err = in.Login(a.c.now, engine.LoginRequest{
+			User:     "u",
+			Password: "Passw0rd!u",
+			Database: "db",
+		}); err != nil {
 			t.Fatal(err)
 		}
 		d, _ := in.LookupDatabase("db")
@@ -256,7 +281,10 @@ func TestPVKCarriesAKeyThereAndBack(t *testing.T) {
 
 func FuzzDecodePVK(f *testing.F) {
 	f.Add([]byte{}, "p")
-	f.Add([]byte("\x1e\xf1\xb5\xb0\x00\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x10\x00\x00\x00\x40\x00\x00\x00"), "p")
+	f.Add(
+		[]byte("\x1e\xf1\xb5\xb0\x00\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x10\x00\x00\x00\x40\x00\x00\x00"),
+		"p",
+	)
 	f.Fuzz(func(_ *testing.T, b []byte, p string) { _, _ = engine.DecodePVK(b, p) })
 }
 
@@ -267,10 +295,14 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 	b := c.add("b")
 	var der, pvk []byte
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-		if err := in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", Subject: "CN=c"}); number(err) != 15581 {
+		if err := in.CreateCertificate(now, id, engine.CertificateSpec{
+			Name:    "c",
+			Subject: "CN=c",
+		}); number(err) != 15581 {
 			t.Errorf("without a master key: %v", err)
 		}
-		err := errors.Join(in.CreateMasterKey(now, id, "Passw0rd!key"), in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", Subject: "CN=c"}))
+		err := errors.Join(in.CreateMasterKey(now, id, "Passw0rd!key"),
+			in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", Subject: "CN=c"}))
 		cid, _ := in.CertificateID("c")
 		der, pvk = in.CertificateEncoded(id, cid), in.CertificatePrivateKey(now, id, cid, "Passw0rd!pvk")
 		return err
@@ -279,29 +311,55 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 		if err := in.CreateMasterKey(now, id, "Passw0rd!key"); err != nil {
 			return err
 		}
-		if err := in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", DER: der, PrivateKey: pvk, Password: "nope"}); number(err) != 15465 {
+		if err := in.CreateCertificate(now, id, engine.CertificateSpec{
+			Name:       "c",
+			DER:        der,
+			PrivateKey: pvk,
+			Password:   "nope",
+		}); number(err) != 15465 {
 			t.Errorf("wrong password: %v", err)
 		}
-		return in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", DER: der, PrivateKey: pvk, Password: "Passw0rd!pvk"})
+		return in.CreateCertificate(now, id, engine.CertificateSpec{
+			Name:       "c",
+			DER:        der,
+			PrivateKey: pvk,
+			Password:   "Passw0rd!pvk",
+		})
 	})
 	for _, n := range []*node{a, b} {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-			return in.CreateEndpoint(now, id, engine.EndpointSpec{Name: "hadr", State: ptr(engine.EndpointStarted), Port: ptr(5022), Certificate: ptr("c")})
+			return in.CreateEndpoint(now, id, engine.EndpointSpec{
+				Name:        "hadr",
+				State:       ptr(engine.EndpointStarted),
+				Port:        ptr(5022),
+				Certificate: ptr("c"),
+			})
 		})
 	}
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+			Name:     "ag",
+			Options:  external(),
+			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)},
+		})
 	})
 	b.join()
-	c.until("b SECONDARY and connected", 10*time.Second, func() bool { return b.role("ag") == 2 && a.state(b).ConnectedState.V == 1 })
+	c.until("b SECONDARY and connected", 10*time.Second, func() bool {
+		return b.role("ag") == 2 && a.state(b).ConnectedState.V == 1
+	})
 }
 
 func TestAPeerWithoutConnectRightIsRefused(t *testing.T) {
 	t.Parallel()
 	c, a, b, _ := trio(t, external())
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-		return in.GrantPermission(now, id, engine.GrantSpec{Verb: engine.Revoke, Permissions: []string{"CONNECT"}, Class: engine.ClassEndpoint, Object: "hadr", To: []string{"peer_cert_b"}})
+		return in.GrantPermission(now, id, engine.GrantSpec{
+			Verb:        engine.Revoke,
+			Permissions: []string{"CONNECT"},
+			Class:       engine.ClassEndpoint,
+			Object:      "hadr",
+			To:          []string{"peer_cert_b"},
+		})
 	})
 	c.run(time.Second)
 	if a.state(b).ConnectedState.V != 1 {
@@ -314,7 +372,12 @@ func TestAPeerWithoutConnectRightIsRefused(t *testing.T) {
 		t.Fatal("a peer without CONNECT came in")
 	}
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-		return in.GrantPermission(now, id, engine.GrantSpec{Permissions: []string{"CONNECT"}, Class: engine.ClassEndpoint, Object: "hadr", To: []string{"peer_cert_b"}})
+		return in.GrantPermission(now, id, engine.GrantSpec{
+			Permissions: []string{"CONNECT"},
+			Class:       engine.ClassEndpoint,
+			Object:      "hadr",
+			To:          []string{"peer_cert_b"},
+		})
 	})
 	c.until("b back", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 }
@@ -325,7 +388,10 @@ func TestCertificateRotationWithoutOutage(t *testing.T) {
 	nodes := []*node{a, b, d}
 	for _, n := range nodes {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-			return in.CreateCertificate(now, id, engine.CertificateSpec{Name: "new_" + n.name, Subject: "CN=new " + n.name})
+			return in.CreateCertificate(now, id, engine.CertificateSpec{
+				Name:    "new_" + n.name,
+				Subject: "CN=new " + n.name,
+			})
 		})
 	}
 	for _, n := range nodes {
@@ -339,7 +405,9 @@ func TestCertificateRotationWithoutOutage(t *testing.T) {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 			return in.AlterEndpoint(now, id, engine.EndpointSpec{Name: "hadr", Certificate: ptr("new_" + n.name)})
 		})
-		c.until("all synchronised with "+n.name+"'s new certificate", 30*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" && a.sync(d) == "SYNCHRONIZED" })
+		c.until("all synchronised with "+n.name+"'s new certificate", 30*time.Second, func() bool {
+			return a.sync(b) == "SYNCHRONIZED" && a.sync(d) == "SYNCHRONIZED"
+		})
 		a.sa().mustInsert("db", int(n.name[0]))
 	}
 	for _, n := range nodes {

@@ -108,7 +108,9 @@ const (
 	dbOffline         = 6
 )
 
-var databaseStateNames = [...]string{"ONLINE", "RESTORING", "RECOVERING", "RECOVERY_PENDING", "SUSPECT", "EMERGENCY", "OFFLINE"}
+var databaseStateNames = [...]string{
+	"ONLINE", "RESTORING", "RECOVERING", "RECOVERY_PENDING", "SUSPECT", "EMERGENCY", "OFFLINE",
+}
 
 // status is the state that sys.databases shows.
 func (in *Instance) status(d *database) uint8 {
@@ -278,21 +280,40 @@ func newContent(owner []byte, now time.Time) *content {
 			typ = "R"
 			desc = "DATABASE_ROLE"
 		}
-		p := &Principal{PrincipalRow: PrincipalRow{ID: PrincipalID(i), Name: n, Type: typ, TypeDesc: desc,
-			CreateDate: now, ModifyDate: now, OwnerID: 1}}
+		p := &Principal{PrincipalRow: PrincipalRow{
+			ID:         PrincipalID(i),
+			Name:       n,
+			Type:       typ,
+			TypeDesc:   desc,
+			CreateDate: now,
+			ModifyDate: now,
+			OwnerID:    1,
+		}}
 		if n == "dbo" {
 			p.SID = owner
 			p.DefaultSchema = "dbo"
 		}
 		c.principals = append(c.principals, p)
 	}
-	for i, n := range []string{"db_owner", "db_accessadmin", "db_securityadmin", "db_ddladmin", "", "db_backupoperator",
-		"db_datareader", "db_datawriter", "db_denydatareader", "db_denydatawriter"} {
+	for i, n := range []string{
+		"db_owner", "db_accessadmin", "db_securityadmin", "db_ddladmin", "", "db_backupoperator",
+		"db_datareader", "db_datawriter", "db_denydatareader", "db_denydatawriter",
+	} {
 		if n == "" {
 			continue
 		}
-		c.principals = append(c.principals, &Principal{PrincipalRow: PrincipalRow{ID: PrincipalID(16384 + i), Name: n, Type: "R",
-			TypeDesc: "DATABASE_ROLE", IsFixedRole: true, CreateDate: now, ModifyDate: now, OwnerID: 1}})
+		c.principals = append(c.principals, &Principal{
+			PrincipalRow: PrincipalRow{
+				ID:          PrincipalID(16384 + i),
+				Name:        n,
+				Type:        "R",
+				TypeDesc:    "DATABASE_ROLE",
+				IsFixedRole: true,
+				CreateDate:  now,
+				ModifyDate:  now,
+				OwnerID:     1,
+			},
+		})
 	}
 	c.members = []RoleMemberRow{{RoleID: 16384, MemberID: 1}}
 	return c
@@ -318,10 +339,20 @@ func (in *Instance) uninstall(d *database) {
 func (in *Instance) newDatabaseState(name string) *DatabaseState {
 	id := in.srv.NextDatabase
 	in.changeServer(func(s *ServerState) { s.NextDatabase++ })
-	return &DatabaseState{ID: id, Name: name, GUID: in.rnd.guid(), Created: in.wall(), Recovery: RecoveryFull, Broker: true,
-		Collation: in.cfg.Collation, Compatibility: in.cfg.Major * 10,
-		DataName: name, LogName: name + "_log",
-		DataPath: in.cfg.DataPath + "/" + name + ".mdf", LogPath: in.cfg.LogPath + "/" + name + "_log.ldf"}
+	return &DatabaseState{
+		ID:            id,
+		Name:          name,
+		GUID:          in.rnd.guid(),
+		Created:       in.wall(),
+		Recovery:      RecoveryFull,
+		Broker:        true,
+		Collation:     in.cfg.Collation,
+		Compatibility: in.cfg.Major * 10,
+		DataName:      name,
+		LogName:       name + "_log",
+		DataPath:      in.cfg.DataPath + "/" + name + ".mdf",
+		LogPath:       in.cfg.LogPath + "/" + name + "_log.ldf",
+	}
 }
 
 // CreateDatabase is CREATE DATABASE: 1801, 262.
@@ -342,7 +373,13 @@ func (in *Instance) CreateDatabase(now time.Time, s SessionID, c CreateDatabaseS
 	for _, f := range []struct {
 		to *string
 		v  string
-	}{{to: &st.Collation, v: c.Collation}, {to: &st.DataName, v: c.DataName}, {to: &st.DataPath, v: c.DataPath}, {to: &st.LogName, v: c.LogName}, {to: &st.LogPath, v: c.LogPath}} {
+	}{
+		{to: &st.Collation, v: c.Collation},
+		{to: &st.DataName, v: c.DataName},
+		{to: &st.DataPath, v: c.DataPath},
+		{to: &st.LogName, v: c.LogName},
+		{to: &st.LogPath, v: c.LogPath},
+	} {
 		if f.v != "" {
 			*f.to = f.v
 		}
@@ -365,11 +402,14 @@ func (in *Instance) DropDatabase(now time.Time, s SessionID, name string) (WaitI
 	d := in.databaseByName(name)
 	switch {
 	case d == nil || !in.mayAlter(ss, d):
-		return 0, msg(3701, 11, 1, "Cannot drop the database '%s', because it does not exist or you do not have permission.", name)
+		return 0, msg(3701, 11, 1,
+			"Cannot drop the database '%s', because it does not exist or you do not have permission.", name)
 	case d.isSystem():
 		return 0, msg(3708, 16, 1, "Cannot drop the database '%s' because it is a system database.", name)
 	case d.member != nil && d.state.Joined:
-		return 0, msg(3752, 16, 1, "The database '%s' is currently joined to an availability group.  Before you can drop the database, you need to remove it from the availability group.", name)
+		return 0, msg(3752, 16, 1,
+			"The database '%s' is currently joined to an availability group.  Before you can drop the database, "+
+				"you need to remove it from the availability group.", name)
 	}
 	inUse := msg(3702, 16, 3, "Cannot drop database \"%s\" because it is currently in use.", name)
 	if in.scanning(d) {
@@ -393,14 +433,21 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 	ss := in.session(s)
 	d := in.databaseByName(name)
 	if d == nil || !in.mayAlter(ss, d) {
-		return 0, msg(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
+		return 0, msg(5011, 14, 5,
+			"User does not have permission to alter database '%s', the database does not exist, "+
+				"or the database is not in a state that allows access checks.", name)
 	}
 	failed := msg(5069, 16, 1, "ALTER DATABASE statement failed.")
 	if d.isSystem() && (o.State != nil || o.ReadOnly != nil || o.UserAccess != nil) {
 		return 0, Errors{msg(5058, 16, 1, "Option cannot be set in database '%s'.", name), failed}
 	}
-	if d.member != nil && (o.Broker != nil || (o.Recovery != nil && *o.Recovery != RecoveryFull) || (o.State != nil && *o.State != dbOnline) ||
-		(o.ReadOnly != nil && *o.ReadOnly) || (o.AutoClose != nil && *o.AutoClose) || (o.UserAccess != nil && *o.UserAccess == 1)) {
+	if d.member != nil &&
+		(o.Broker != nil ||
+			(o.Recovery != nil && *o.Recovery != RecoveryFull) ||
+			(o.State != nil && *o.State != dbOnline) ||
+			(o.ReadOnly != nil && *o.ReadOnly) ||
+			(o.AutoClose != nil && *o.AutoClose) ||
+			(o.UserAccess != nil && *o.UserAccess == 1)) {
 		return 0, Errors{inGroup(name), failed}
 	}
 	if d.state.Restored {

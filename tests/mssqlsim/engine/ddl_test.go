@@ -41,26 +41,155 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 	}{
 		{name: "a list without the local server", on: a, o: external(), r: []engine.ReplicaSpec{good(b)}, want: 35237},
 		{name: "a replica twice", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(a)}, want: 35234},
-		{name: "an endpoint twice", on: a, o: external(), r: []engine.ReplicaSpec{good(a), with(b, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr(urlOf("a")) })}, want: 35235},
-		{name: "no endpoint", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = nil })}, want: 35236},
-		{name: "a bad endpoint", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr("http://a:1") })}, want: 35232},
-		{name: "no availability mode", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Availability = nil })}, want: 41198},
-		{name: "no failover mode", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = nil })}, want: 41197},
-		{name: "a failover mode of another cluster type", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = ptr(engine.FailoverManual) })}, want: 47102},
-		{name: "EXTERNAL failover under NONE", on: a, o: engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)}, r: []engine.ReplicaSpec{good(a)}, want: 47101},
+		{
+			name: "an endpoint twice",
+			on:   a,
+			o:    external(),
+			r: []engine.ReplicaSpec{
+				good(a),
+				with(b, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr(urlOf("a")) }),
+			},
+			want: 35235,
+		},
+		{
+			name: "no endpoint",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = nil })},
+			want: 35236,
+		},
+		{
+			name: "a bad endpoint",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr("http://a:1") })},
+			want: 35232,
+		},
+		{
+			name: "no availability mode",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Availability = nil })},
+			want: 41198,
+		},
+		{
+			name: "no failover mode",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = nil })},
+			want: 41197,
+		},
+		{
+			name: "a failover mode of another cluster type",
+			on:   a,
+			o:    external(),
+			r: []engine.ReplicaSpec{
+				with(a, func(r *engine.ReplicaSpec) { r.Failover = ptr(engine.FailoverManual) }),
+			},
+			want: 47102,
+		},
+		{
+			name: "EXTERNAL failover under NONE",
+			on:   a,
+			o:    engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)},
+			r:    []engine.ReplicaSpec{good(a)},
+			want: 47101,
+		},
 		{name: "WSFC on Linux", on: a, o: engine.GroupOptions{}, r: []engine.ReplicaSpec{good(a)}, want: 41199},
-		{name: "two configuration-only replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), witness, spec(d, engine.ConfigurationOnly)}, want: 47107},
-		{name: "a witness with three synchronous replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(b), good(d), witness}, want: 47108},
-		{name: "an option on a witness", on: a, o: external(), r: []engine.ReplicaSpec{good(a), {Server: "w", EndpointURL: ptr(urlOf("w")), Availability: ptr(engine.ConfigurationOnly), SeedingAutomatic: ptr(true)}}, want: 47112},
-		{name: "a commit quorum above the secondaries", on: a, o: opt(func(o *engine.GroupOptions) { o.RequiredSecondaries = ptr(1) }), r: []engine.ReplicaSpec{good(a)}, want: 35248},
-		{name: "a session time-out below 5 s", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.SessionTimeout = ptr(4) })}, want: 35214},
-		{name: "a backup priority above 100", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.BackupPriority = ptr(101) })}, want: 35209},
-		{name: "a routing list to nowhere", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.ReadOnlyRoutingList = [][]string{{"zz"}} })}, want: 19403},
-		{name: "six synchronous replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(b), good(w), good(d), good(e), good(&node{name: "f"})}, want: 35212},
-		{name: "a lease of 0 seconds", on: a, o: opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(0)) }), r: []engine.ReplicaSpec{good(a)}, want: 47118},
-		{name: "a lease on 2017", on: old, o: opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(60)) }), r: []engine.ReplicaSpec{good(old)}, want: 102},
-		{name: "a group of Standard edition that is not basic", on: standard, o: external(), r: []engine.ReplicaSpec{good(standard)}, want: 41199},
-		{name: "a commit quorum in a basic group", on: standard, o: opt(func(o *engine.GroupOptions) { o.Basic, o.RequiredSecondaries = true, ptr(1) }), r: []engine.ReplicaSpec{good(standard), good(b)}, want: 41199},
+		{
+			name: "two configuration-only replicas",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{good(a), witness, spec(d, engine.ConfigurationOnly)},
+			want: 47107,
+		},
+		{
+			name: "a witness with three synchronous replicas",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{good(a), good(b), good(d), witness},
+			want: 47108,
+		},
+		{
+			name: "an option on a witness",
+			on:   a,
+			o:    external(),
+			r: []engine.ReplicaSpec{
+				good(a),
+				{
+					Server:           "w",
+					EndpointURL:      ptr(urlOf("w")),
+					Availability:     ptr(engine.ConfigurationOnly),
+					SeedingAutomatic: ptr(true),
+				},
+			},
+			want: 47112,
+		},
+		{
+			name: "a commit quorum above the secondaries",
+			on:   a,
+			o:    opt(func(o *engine.GroupOptions) { o.RequiredSecondaries = ptr(1) }),
+			r:    []engine.ReplicaSpec{good(a)},
+			want: 35248,
+		},
+		{
+			name: "a session time-out below 5 s",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.SessionTimeout = ptr(4) })},
+			want: 35214,
+		},
+		{
+			name: "a backup priority above 100",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.BackupPriority = ptr(101) })},
+			want: 35209,
+		},
+		{
+			name: "a routing list to nowhere",
+			on:   a,
+			o:    external(),
+			r: []engine.ReplicaSpec{
+				with(a, func(r *engine.ReplicaSpec) { r.ReadOnlyRoutingList = [][]string{{"zz"}} }),
+			},
+			want: 19403,
+		},
+		{
+			name: "six synchronous replicas",
+			on:   a,
+			o:    external(),
+			r:    []engine.ReplicaSpec{good(a), good(b), good(w), good(d), good(e), good(&node{name: "f"})},
+			want: 35212,
+		},
+		{
+			name: "a lease of 0 seconds",
+			on:   a,
+			o:    opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(0)) }),
+			r:    []engine.ReplicaSpec{good(a)},
+			want: 47118,
+		},
+		{
+			name: "a lease on 2017",
+			on:   old,
+			o:    opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(60)) }),
+			r:    []engine.ReplicaSpec{good(old)},
+			want: 102,
+		},
+		{
+			name: "a group of Standard edition that is not basic",
+			on:   standard,
+			o:    external(),
+			r:    []engine.ReplicaSpec{good(standard)},
+			want: 41199,
+		},
+		{
+			name: "a commit quorum in a basic group",
+			on:   standard,
+			o:    opt(func(o *engine.GroupOptions) { o.Basic, o.RequiredSecondaries = true, ptr(1) }),
+			r:    []engine.ReplicaSpec{good(standard), good(b)},
+			want: 41199,
+		},
 		{name: "HADR switched off", on: off, o: external(), r: []engine.ReplicaSpec{good(off)}, want: 35221},
 	}
 	for _, tc := range cases {
@@ -72,16 +201,26 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 		}
 	}
 	s := a.sa()
-	wantNumber(t, "a name of 65 characters", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: strings.Repeat("g", 65), Options: external(), Replicas: []engine.ReplicaSpec{good(a)}})
-	}), 19544)
+	wantNumber(t, "a name of 65 characters",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+				Name:     strings.Repeat("g", 65),
+				Options:  external(),
+				Replicas: []engine.ReplicaSpec{good(a)},
+			})
+		}), 19544)
 	s.createDatabase("x")
 	s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		return in.UseDatabase(now, id, "x")
 	})
-	wantNumber(t, "outside master", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(), Replicas: []engine.ReplicaSpec{good(a)}})
-	}), 35208)
+	wantNumber(t, "outside master",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+				Name:     "ag",
+				Options:  external(),
+				Replicas: []engine.ReplicaSpec{good(a)},
+			})
+		}), 35208)
 }
 
 func TestAlterAvailabilityGroupRefuses(t *testing.T) {
@@ -96,49 +235,119 @@ func TestAlterAvailabilityGroupRefuses(t *testing.T) {
 		run  stmt
 		want int32
 	}{
-		{name: "a secondary sets the commit quorum", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(1)})
-		}, want: 41140},
-		{name: "a secondary adds a database", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.AddDatabase(now, id, "ag", []string{"db"})
-		}, want: 41140},
-		{name: "an unknown group", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.Offline(now, id, "nope")
-		}, want: 15151},
-		{name: "an existing replica is added", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.AddReplica(now, id, "ag", []engine.ReplicaSpec{spec(b, engine.SynchronousCommit)})
-		}, want: 35282},
-		{name: "an unknown replica is modified", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "zz", BackupPriority: ptr(1)})
-		}, want: 35210},
-		{name: "an unknown replica is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.RemoveReplica(now, id, "ag", []string{"zz"})
-		}, want: 35283},
-		{name: "the local replica is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.RemoveReplica(now, id, "ag", []string{"a"})
-		}, want: 35284},
-		{name: "an unknown database is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.RemoveDatabase(now, id, "ag", []string{"zz"})
-		}, want: 35281},
-		{name: "a commit quorum of three", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(3)})
-		}, want: 35248},
-		{name: "SIMPLE recovery of a member", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			_, err := in.AlterDatabase(now, id, "db", engine.DatabaseOptions{Recovery: ptr(engine.RecoverySimple)})
-			return none(err)
-		}, want: 5069},
-		{name: "a full backup on a secondary", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.Backup(now, id, engine.BackupSpec{Database: "db", Devices: []string{"NUL"}})
-		}, want: 3013},
-		{name: "SET HADR OFF on the primary", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.SetDatabaseHADR(now, id, "db", engine.HADROff, "")
-		}, want: 35240},
-		{name: "JOIN without a primary in reach", on: lone, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
-		}, want: 41158},
-		{name: "DROP of an unknown group", on: lone, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-			return in.DropAvailabilityGroup(now, id, "ag")
-		}, want: 15151},
+		{
+			name: "a secondary sets the commit quorum",
+			on:   b,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(1)})
+			},
+			want: 41140,
+		},
+		{
+			name: "a secondary adds a database",
+			on:   b,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.AddDatabase(now, id, "ag", []string{"db"})
+			},
+			want: 41140,
+		},
+		{
+			name: "an unknown group",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.Offline(now, id, "nope")
+			},
+			want: 15151,
+		},
+		{
+			name: "an existing replica is added",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.AddReplica(now, id, "ag", []engine.ReplicaSpec{spec(b, engine.SynchronousCommit)})
+			},
+			want: 35282,
+		},
+		{
+			name: "an unknown replica is modified",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "zz", BackupPriority: ptr(1)})
+			},
+			want: 35210,
+		},
+		{
+			name: "an unknown replica is removed",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.RemoveReplica(now, id, "ag", []string{"zz"})
+			},
+			want: 35283,
+		},
+		{
+			name: "the local replica is removed",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.RemoveReplica(now, id, "ag", []string{"a"})
+			},
+			want: 35284,
+		},
+		{
+			name: "an unknown database is removed",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.RemoveDatabase(now, id, "ag", []string{"zz"})
+			},
+			want: 35281,
+		},
+		{
+			name: "a commit quorum of three",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(3)})
+			},
+			want: 35248,
+		},
+		{
+			name: "SIMPLE recovery of a member",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				_, err := in.AlterDatabase(now, id, "db", engine.DatabaseOptions{Recovery: ptr(engine.RecoverySimple)})
+				return none(err)
+			},
+			want: 5069,
+		},
+		{
+			name: "a full backup on a secondary",
+			on:   b,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.Backup(now, id, engine.BackupSpec{Database: "db", Devices: []string{"NUL"}})
+			},
+			want: 3013,
+		},
+		{
+			name: "SET HADR OFF on the primary",
+			on:   a,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.SetDatabaseHADR(now, id, "db", engine.HADROff, "")
+			},
+			want: 35240,
+		},
+		{
+			name: "JOIN without a primary in reach",
+			on:   lone,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
+			},
+			want: 41158,
+		},
+		{
+			name: "DROP of an unknown group",
+			on:   lone,
+			run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return in.DropAvailabilityGroup(now, id, "ag")
+			},
+			want: 15151,
+		},
 	}
 	for _, tc := range cases {
 		if err := tc.on.sa().call(tc.run); number(err) != tc.want {
@@ -154,8 +363,11 @@ func TestJoinWithTheWrongClusterType(t *testing.T) {
 	b := c.add("b")
 	c.endpoints(a, b)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+			Name:     "ag",
+			Options:  external(),
+			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)},
+		})
 	})
 	err := b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterNone))
@@ -233,9 +445,10 @@ func TestRemoveDatabaseKeepsThePrimarysCopy(t *testing.T) {
 			}
 		}
 	})
-	wantNumber(t, "join again", s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.SetDatabaseHADR(now, id, "db", engine.HADRJoin, "ag")
-	}), 41148)
+	wantNumber(t, "join again",
+		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return in.SetDatabaseHADR(now, id, "db", engine.HADRJoin, "ag")
+		}), 41148)
 }
 
 func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
@@ -244,7 +457,10 @@ func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
 	a := c.add("a")
 	b := c.add("b")
 	nodes := []*node{a, b}
-	c.groupOf(external(), nodes, []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.AsynchronousCommit)})
+	c.groupOf(external(), nodes, []engine.ReplicaSpec{
+		spec(a, engine.SynchronousCommit),
+		spec(b, engine.AsynchronousCommit),
+	})
 	c.addDatabase(a)
 	c.until("b SYNCHRONIZING", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZING" })
 	if r := a.state(b); r.SynchronizationDesc.V != "HEALTHY" {
@@ -259,7 +475,10 @@ func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
 	c.run(5 * time.Second)
 	wantNumber(t, "FAILOVER on an asynchronous replica", b.failover(false), 41142)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "b", Availability: ptr(engine.SynchronousCommit)})
+		return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{
+			Server:       "b",
+			Availability: ptr(engine.SynchronousCommit),
+		})
 	})
 	c.until("b SYNCHRONIZED", 10*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 	if err := b.failover(false); err != nil {

@@ -29,8 +29,12 @@ func (d *Disk) IsEmpty() bool { return d.Server == nil }
 
 // Clone copies the volume, for a snapshot of the state at a point in time.
 func (d *Disk) Clone() *Disk {
-	c := &Disk{Server: d.Server, Groups: append([]*GroupState(nil), d.Groups...),
-		History: d.clone(), Files: d.Files.clone()}
+	c := &Disk{
+		Server:  d.Server,
+		Groups:  append([]*GroupState(nil), d.Groups...),
+		History: d.clone(),
+		Files:   d.Files.clone(),
+	}
 	for _, db := range d.Databases {
 		n := *db
 		n.Log = append([]*LogRecord(nil), db.Log...)
@@ -40,7 +44,8 @@ func (d *Disk) Clone() *Disk {
 }
 
 // LogReaches tells whether the log on this volume still goes back to the point up to which a copy
-// of the database on another volume agrees with it, and that copy's own log as well: else it cannot go on from there, 1412.
+// of the database on another volume agrees with it, and that copy's own log as well: else it cannot go on
+// from there, 1412.
 func (d *Disk) LogReaches(database string, other *Disk) bool {
 	mine := d.named(database)
 	theirs := other.named(database)

@@ -39,7 +39,11 @@ func (d *database) keys() DatabaseKeys {
 func (in *Instance) InUserDatabase(id SessionID) bool { return in.session(id).db > MSDBID }
 
 // changeKeys logs a change of the keys of the session's database.
-func (in *Instance) changeKeys(now time.Time, id SessionID, change func(*session, *database, *DatabaseKeys) error) error {
+func (in *Instance) changeKeys(
+	now time.Time,
+	id SessionID,
+	change func(*session, *database, *DatabaseKeys) error,
+) error {
 	in.begin(now)
 	s := in.session(id)
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
@@ -69,9 +73,12 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 		return msg(33102, 16, 1, "Cannot encrypt a system database.")
 	}
 	return in.changeTDE(now, id, func(s *session, d *database, k *DatabaseKeys) error {
-		switch err := in.mayChangeTDE(d, k, msg(33110, 16, 1, "Cannot change database encryption key while an encryption, decryption, or key change scan is in progress.")); {
+		switch err := in.mayChangeTDE(d, k, msg(33110, 16, 1,
+			"Cannot change database encryption key while an encryption, decryption, "+
+				"or key change scan is in progress.")); {
 		case !in.compresses():
-			return msg(33117, 16, 1, "Transparent Data Encryption is not available in the edition of this SQL Server instance.")
+			return msg(33117, 16, 1,
+				"Transparent Data Encryption is not available in the edition of this SQL Server instance.")
 		case err != nil:
 			return err
 		case spec.Verb == "CREATE" && k.Encryptor != nil:
@@ -97,7 +104,9 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 		case c == nil || !in.maySeeCertificate(s, c):
 			return cannotFind("certificate", spec.Certificate)
 		case c.KeyType != "MK":
-			return msg(33101, 16, 1, "Cannot use certificate '%s', because its private key is not present or it is not protected by the database master key.", c.Name)
+			return msg(33101, 16, 1,
+				"Cannot use certificate '%s', because its private key is not present or it is not protected by the "+
+					"database master key.", c.Name)
 		}
 		k.Encryptor = c.Thumbprint
 		if spec.Verb == "ALTER" {
@@ -113,19 +122,23 @@ func (in *Instance) SetEncryption(now time.Time, id SessionID, name, verb string
 	s := in.session(id)
 	d := in.databaseByName(name)
 	if d == nil {
-		return msg(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
+		return msg(5011, 14, 5,
+			"User does not have permission to alter database '%s', the database does not exist, "+
+				"or the database is not in a state that allows access checks.", name)
 	}
 	defer func(was DatabaseID) { s.db = was }(s.db)
 	s.db = d.state.ID
 	return in.changeTDE(now, id, func(_ *session, _ *database, k *DatabaseKeys) error {
 		if k.Encryptor == nil {
-			return msg(33106, 16, 1, "Cannot change database encryption state because no database encryption key is set.")
+			return msg(33106, 16, 1,
+				"Cannot change database encryption state because no database encryption key is set.")
 		}
 		return in.switchTDE(d, k, verb)
 	})
 }
 
-// lacksCertificate is 33111 unless the server can open what the certificate with this thumbprint protects. It can be nil.
+// lacksCertificate is 33111 unless the server can open what the certificate with this thumbprint
+// protects. It can be nil.
 func (in *Instance) lacksCertificate(thumbprint []byte) *Error {
 	opens := func(c *Certificate) bool { return len(c.Key) > 0 && bytes.Equal(c.Thumbprint, thumbprint) }
 	if thumbprint == nil || slices.ContainsFunc(in.srv.Certificates, opens) {
@@ -146,7 +159,8 @@ func (in *Instance) logLacking(thumbprint []byte) bool {
 	return e != nil
 }
 
-// redoKeys follows a change of the keys in log that a secondary has just hardened. Without the certificate, redo suspends the copy.
+// redoKeys follows a change of the keys in log that a secondary has just hardened. Without the
+// certificate, redo suspends the copy.
 func (m *member) redoKeys(records []*LogRecord) {
 	for _, r := range records {
 		if !slices.ContainsFunc(r.Changes, func(ch Change) bool { return ch.Op == OpPutKeys }) {
@@ -166,7 +180,8 @@ type EncryptionKeyRow struct {
 	EncryptionProgress
 }
 
-// EncryptionKeys is that view. It has only keys that the server has opened, and that of tempdb as soon as a database is encrypted.
+// EncryptionKeys is that view. It has only keys that the server has opened, and that of tempdb as soon as
+// a database is encrypted.
 func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionKeyRow, _ error) {
 	in.begin(now)
 	if err := in.viewState(in.session(id)); err != nil {
@@ -174,17 +189,25 @@ func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionK
 	}
 	for _, d := range in.dbs {
 		if k := d.keys(); k.Encryptor != nil && !in.locked(d) {
-			l = append(l, EncryptionKeyRow{DatabaseID: d.state.ID, DatabaseKeys: k, EncryptionProgress: in.encryptionProgress(k)})
+			l = append(l, EncryptionKeyRow{
+				DatabaseID:         d.state.ID,
+				DatabaseKeys:       k,
+				EncryptionProgress: in.encryptionProgress(k),
+			})
 		}
 	}
 	if slices.ContainsFunc(l, func(r EncryptionKeyRow) bool { return r.On }) {
-		l = slices.Insert(l, 0, EncryptionKeyRow{DatabaseID: TempDBID, DatabaseKeys: DatabaseKeys{Encryptor: []byte{}, Algorithm: "AES_256", On: true}, EncryptionProgress: EncryptionProgress{State: 3, EncryptorType: "ASYMMETRIC KEY"}})
+		l = slices.Insert(l, 0, EncryptionKeyRow{
+			DatabaseID:         TempDBID,
+			DatabaseKeys:       DatabaseKeys{Encryptor: []byte{}, Algorithm: "AES_256", On: true},
+			EncryptionProgress: EncryptionProgress{State: 3, EncryptorType: "ASYMMETRIC KEY"},
+		})
 	}
 	return l, nil
 }
 
-// serviceKey names the service master key under which a database lives: that of this server's master, which an empty volume
-// does not have again, or that of its contained group.
+// serviceKey names the service master key under which a database lives: that of this server's master, which an empty
+// volume does not have again, or that of its contained group.
 func (in *Instance) serviceKey(d *database) string {
 	if g := d.container(); g != nil {
 		return "group " + g.st.Config.Name
@@ -197,8 +220,8 @@ func passwordDigest(password string) []byte {
 	return sum[:]
 }
 
-// openMasterKey opens the master key of a database by the session's OPEN, by the service master key, or by a credential. The last
-// way encrypts it with this server's service master key.
+// openMasterKey opens the master key of a database by the session's OPEN, by the service master key, or by a
+// credential. The last way encrypts it with this server's service master key.
 func (in *Instance) openMasterKey(s *session, d *database, k *DatabaseKeys) error {
 	fits := func(c Credential) bool { return c.Family == d.state.Family && bytes.Equal(c.Password, k.Password) }
 	switch {
@@ -212,15 +235,17 @@ func (in *Instance) openMasterKey(s *session, d *database, k *DatabaseKeys) erro
 	return noMasterKey()
 }
 
-// ChangeMasterKey is a statement about the master key of a user database. verb is CREATE, REGENERATE, DROP, ADD ENCRYPTION or
-// DROP ENCRYPTION, where no password means the service master key.
+// ChangeMasterKey is a statement about the master key of a user database. verb is CREATE, REGENERATE, DROP, ADD
+// ENCRYPTION or DROP ENCRYPTION, where no password means the service master key.
 func (in *Instance) ChangeMasterKey(now time.Time, id SessionID, verb, password string) error {
 	return in.changeKeys(now, id, func(s *session, d *database, k *DatabaseKeys) error {
 		switch {
 		case verb == "CREATE" && k.Password != nil:
-			return msg(15578, 16, 1, "There is already a master key in the database. Please drop it before performing this statement.")
+			return msg(15578, 16, 1,
+				"There is already a master key in the database. Please drop it before performing this statement.")
 		case verb == "CREATE":
-			k.Password, k.ServiceKey, k.KeyCreated, k.KeyModified = passwordDigest(password), in.serviceKey(d), in.wall(), in.wall()
+			k.Password, k.ServiceKey, k.KeyCreated, k.KeyModified = passwordDigest(password), in.serviceKey(d),
+				in.wall(), in.wall()
 			return weakPassword(password)
 		case verb == "DROP" && k.Password != nil:
 			k.Password = nil
@@ -261,8 +286,16 @@ func (in *Instance) DatabaseSymmetricKeys(now time.Time, id SessionID, db Databa
 	if err != nil || v.db.keys().Password == nil || !in.dbCan(s, v.db, "", "VIEW DEFINITION") {
 		return nil, err
 	}
-	return []SymmetricKeyRow{{Name: "##MS_DatabaseMasterKey##", ID: 101, PrincipalID: 1, KeyLength: 256, Algorithm: "A3", AlgoDesc: "AES_256",
-		CreateDate: v.db.keys().KeyCreated, ModifyDate: v.db.keys().KeyModified}}, nil
+	return []SymmetricKeyRow{{
+		Name:        "##MS_DatabaseMasterKey##",
+		ID:          101,
+		PrincipalID: 1,
+		KeyLength:   256,
+		Algorithm:   "A3",
+		AlgoDesc:    "AES_256",
+		CreateDate:  v.db.keys().KeyCreated,
+		ModifyDate:  v.db.keys().KeyModified,
+	}}, nil
 }
 
 // CloseMasterKey is CLOSE MASTER KEY.
@@ -280,12 +313,15 @@ func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, databa
 	}
 	c := Credential{Family: d.state.Family, Password: passwordDigest(password), Created: in.wall(), Modified: in.wall()}
 	c.Name = fmt.Sprintf("##DBMKEY_%s_%s##", c.Family, in.rnd.guid())
-	i := slices.IndexFunc(in.srv.Credentials, func(o Credential) bool { return o.Family == c.Family && bytes.Equal(o.Password, c.Password) })
+	i := slices.IndexFunc(in.srv.Credentials, func(o Credential) bool {
+		return o.Family == c.Family && bytes.Equal(o.Password, c.Password)
+	})
 	switch {
 	case add && i >= 0:
 		return msg(15594, 16, 1, "The password is already provisioned for the database '%s'", database)
 	case !add && i < 0:
-		return msg(15595, 16, 1, "The password cannot be dropped because it is not provisioned for the database '%s'", database)
+		return msg(15595, 16, 1, "The password cannot be dropped because it is not provisioned for the database '%s'",
+			database)
 	}
 	in.changeServer(func(st *ServerState) {
 		st.Credentials = slices.Clone(st.Credentials)
@@ -300,8 +336,8 @@ func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, databa
 	return nil
 }
 
-// ProtectPrivateKey is ALTER CERTIFICATE … WITH PRIVATE KEY with one password: that of ENCRYPTION BY, or else that of DECRYPTION BY,
-// which leaves the key to the master key. The password is not kept.
+// ProtectPrivateKey is ALTER CERTIFICATE … WITH PRIVATE KEY with one password: that of ENCRYPTION BY, or else that of
+// DECRYPTION BY, which leaves the key to the master key. The password is not kept.
 func (in *Instance) ProtectPrivateKey(now time.Time, id SessionID, name string, byPassword bool) error {
 	in.begin(now)
 	c := in.certificate(name)

@@ -2,7 +2,8 @@ package engine
 
 import "time"
 
-// EncryptionScan is the newest pass of TDE over the pages of a database. It follows the clock, also while the server is down.
+// EncryptionScan is the newest pass of TDE over the pages of a database. It follows the clock, also while
+// the server is down.
 type EncryptionScan struct {
 	Ends  time.Time     `json:",omitzero"`
 	Takes time.Duration `json:",omitempty"`
@@ -20,9 +21,15 @@ func (s EncryptionScan) left(now time.Time) time.Duration {
 }
 
 // changeTDE is changeKeys for the statements of TDE.
-func (in *Instance) changeTDE(now time.Time, id SessionID, change func(*session, *database, *DatabaseKeys) error) error {
+func (in *Instance) changeTDE(
+	now time.Time,
+	id SessionID,
+	change func(*session, *database, *DatabaseKeys) error,
+) error {
 	if d := in.database(in.session(id).db); d != nil && d.state.ReadOnly {
-		return msg(33118, 16, 1, "Cannot enable or modify database encryption on a database that is read-only, has read-only files or is not recovered.")
+		return msg(33118, 16, 1,
+			"Cannot enable or modify database encryption on a database that is read-only, has read-only files or is "+
+				"not recovered.")
 	}
 	return in.changeKeys(now, id, change)
 }
@@ -40,9 +47,14 @@ func (in *Instance) mayChangeTDE(d *database, k *DatabaseKeys, busy *Error) erro
 
 // alterEncryptionKey allows two changes between log backups.
 func (in *Instance) alterEncryptionKey(d *database, k *DatabaseKeys) error {
-	if older := k.Altered[0]; older != 0 && older >= d.state.LogBackup && d.state.Recovery != RecoverySimple && d.state.FullBackup != 0 {
-		return msg(33122, 16, 1, "This command requires a database encryption scan on database '%s'. However, the database has changes from previous "+
-			"encryption scans that are pending log backup. Take a log backup and retry the command.", d.state.Name)
+	if older := k.Altered[0]; older != 0 &&
+		older >= d.state.LogBackup &&
+		d.state.Recovery != RecoverySimple &&
+		d.state.FullBackup != 0 {
+		return msg(33122, 16, 1,
+			"This command requires a database encryption scan on database '%s'. "+
+				"However, the database has changes from previous "+
+				"encryption scans that are pending log backup. Take a log backup and retry the command.", d.state.Name)
 	}
 	k.Altered = [2]LSN{k.Altered[1], d.end}
 	return nil
@@ -64,7 +76,12 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 	case verb == "OFF" && !k.On:
 		return msg(33108, 16, 1, "Cannot disable database encryption because it is already disabled.")
 	}
-	if err := in.mayChangeTDE(d, k, msg(33109, 16, 1, "Cannot disable database encryption while an encryption, decryption, or key change scan is in progress.")); err != nil {
+	if err := in.mayChangeTDE(d, k, msg(
+		33109,
+		16,
+		1,
+		"Cannot disable database encryption while an encryption, decryption, or key change scan is in progress.",
+	)); err != nil {
 		return err
 	}
 	takes := in.cfg.Timings.EncryptionScan

@@ -13,9 +13,18 @@ func (in *Instance) CreateEndpoint(now time.Time, id SessionID, e EndpointSpec) 
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
 	if in.srv.Endpoint != nil {
-		return msg(7862, 16, 1, "An endpoint of the requested type already exists. Only one endpoint of this type is supported. Use ALTER ENDPOINT or DROP the existing endpoint and execute the CREATE ENDPOINT statement.")
+		return msg(7862, 16, 1,
+			"An endpoint of the requested type already exists. Only one endpoint of this type is supported. "+
+				"Use ALTER ENDPOINT or DROP the existing endpoint and execute the CREATE ENDPOINT statement.")
 	}
-	n := &MirroringEndpoint{ID: mirroringEndpointID, Name: e.Name, Owner: s.login, State: EndpointStopped, Role: 3, Encryption: true}
+	n := &MirroringEndpoint{
+		ID:         mirroringEndpointID,
+		Name:       e.Name,
+		Owner:      s.login,
+		State:      EndpointStopped,
+		Role:       3,
+		Encryption: true,
+	}
 	if e.Port == nil || *e.Port < 1 || *e.Port > 65535 {
 		return msg(102, 15, 1, "Incorrect syntax near 'LISTENER_PORT'.")
 	}
@@ -53,7 +62,9 @@ func (in *Instance) fillEndpoint(s *session, n *MirroringEndpoint, e EndpointSpe
 }
 
 func (in *Instance) mayAlterEndpoint(s *session, e *MirroringEndpoint) bool {
-	return e.Owner == s.login || in.can(s, "ALTER ANY ENDPOINT") || in.canOn(s, ClassEndpoint, foldName(e.Name), "ALTER")
+	return e.Owner == s.login ||
+		in.can(s, "ALTER ANY ENDPOINT") ||
+		in.canOn(s, ClassEndpoint, foldName(e.Name), "ALTER")
 }
 
 // AlterEndpoint is ALTER ENDPOINT. STOPPED closes all links; a change of the certificate reconnects.
@@ -71,12 +82,18 @@ func (in *Instance) AlterEndpoint(now time.Time, id SessionID, e EndpointSpec) e
 	if n.State == EndpointStarted && o.State != EndpointStarted {
 		n.Restarts++
 	}
-	moved := (n.Certificate != o.Certificate && !in.cfg.Readings.CertificateKeepsLinks) || n.Port != o.Port || n.IP != o.IP || n.State != EndpointStarted
+	moved := (n.Certificate != o.Certificate && !in.cfg.Readings.CertificateKeepsLinks) ||
+		n.Port != o.Port ||
+		n.IP != o.IP ||
+		n.State != EndpointStarted
 	if moved && o.State == EndpointStarted {
 		in.emit(Listen{Port: o.Port, IP: o.IP})
 		in.closeAllLinks("the endpoint was stopped")
 		if n.State != EndpointStarted {
-			in.log(35204, s.process(), "The connection between server instances has been disabled because the database mirroring endpoint was either disabled or stopped. Restart the endpoint by using the ALTER ENDPOINT Transact-SQL statement with STATE = STARTED.")
+			in.log(35204, s.process(),
+				"The connection between server instances has been disabled because the database mirroring endpoint "+
+					"was either disabled or stopped. Restart the endpoint by using the ALTER ENDPOINT Transact-SQL "+
+					"statement with STATE = STARTED.")
 		}
 	}
 	in.changeServer(func(st *ServerState) { st.Endpoint = &n })
@@ -141,8 +158,18 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 	in.begin(now)
 	s := in.session(id)
 	row := func(id int, name string, protocol uint8, protocolDesc string, admin bool, port int) EndpointRow {
-		return EndpointRow{Name: name, ID: id, PrincipalID: 1, Protocol: protocol, ProtocolDesc: protocolDesc, Type: 2, TypeDesc: "TSQL",
-			StateDesc: "STARTED", IsAdmin: admin, Port: port}
+		return EndpointRow{
+			Name:         name,
+			ID:           id,
+			PrincipalID:  1,
+			Protocol:     protocol,
+			ProtocolDesc: protocolDesc,
+			Type:         2,
+			TypeDesc:     "TSQL",
+			StateDesc:    "STARTED",
+			IsAdmin:      admin,
+			Port:         port,
+		}
 	}
 	l := []EndpointRow{
 		row(1, "Dedicated Admin Connection", 2, "TCP", true, 0),
@@ -152,13 +179,33 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 		row(5, "TSQL Default VIA", 5, "VIA", false, 0),
 	}
 	e := in.srv.Endpoint
-	if e == nil || (!in.can(s, "VIEW ANY DEFINITION") && !in.mayAlterEndpoint(s, e) && !in.canOn(s, ClassEndpoint, foldName(e.Name), "CONNECT", "VIEW DEFINITION")) {
+	if e == nil ||
+		(!in.can(s, "VIEW ANY DEFINITION") &&
+			!in.mayAlterEndpoint(s, e) &&
+			!in.canOn(s, ClassEndpoint, foldName(e.Name), "CONNECT", "VIEW DEFINITION")) {
 		return l
 	}
-	return append(l, EndpointRow{Name: e.Name, ID: e.ID, PrincipalID: e.Owner, Protocol: 2, ProtocolDesc: "TCP", Type: 4, TypeDesc: "DATABASE_MIRRORING",
-		State: uint8(e.State), StateDesc: [...]string{"STARTED", "STOPPED", "DISABLED"}[e.State], Port: e.Port, IPAddress: e.IP,
-		Role: e.Role, RoleDesc: [...]string{"NONE", "PARTNER", "WITNESS", "ALL"}[e.Role], IsEncryptionEnabled: e.Encryption,
-		ConnectionAuth: 4, ConnectionAuthDesc: "CERTIFICATE", CertificateID: e.Certificate, EncryptionAlgorithm: 2, EncryptionAlgorithmDesc: "AES"})
+	return append(l, EndpointRow{
+		Name:                    e.Name,
+		ID:                      e.ID,
+		PrincipalID:             e.Owner,
+		Protocol:                2,
+		ProtocolDesc:            "TCP",
+		Type:                    4,
+		TypeDesc:                "DATABASE_MIRRORING",
+		State:                   uint8(e.State),
+		StateDesc:               [...]string{"STARTED", "STOPPED", "DISABLED"}[e.State],
+		Port:                    e.Port,
+		IPAddress:               e.IP,
+		Role:                    e.Role,
+		RoleDesc:                [...]string{"NONE", "PARTNER", "WITNESS", "ALL"}[e.Role],
+		IsEncryptionEnabled:     e.Encryption,
+		ConnectionAuth:          4,
+		ConnectionAuthDesc:      "CERTIFICATE",
+		CertificateID:           e.Certificate,
+		EncryptionAlgorithm:     2,
+		EncryptionAlgorithmDesc: "AES",
+	})
 }
 
 // TCPListeners is sys.dm_tcp_listener_states.
@@ -167,10 +214,25 @@ func (in *Instance) TCPListeners(now time.Time, id SessionID) ([]ListenerStateRo
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
-	l := []ListenerStateRow{{ListenerID: 1, IPAddress: "::", Port: in.cfg.TCPPort, TypeDesc: "TSQL", StateDesc: "ONLINE", StartTime: in.started}}
+	l := []ListenerStateRow{{
+		ListenerID: 1,
+		IPAddress:  "::",
+		Port:       in.cfg.TCPPort,
+		TypeDesc:   "TSQL",
+		StateDesc:  "ONLINE",
+		StartTime:  in.started,
+	}}
 	if e := in.srv.Endpoint; e != nil && e.State == EndpointStarted {
-		l = append(l, ListenerStateRow{ListenerID: 2, IPAddress: orText(e.IP, "0.0.0.0"), IsIPv4: true, Port: e.Port, Type: 2, TypeDesc: "DATABASE_MIRRORING",
-			StateDesc: "ONLINE", StartTime: in.started})
+		l = append(l, ListenerStateRow{
+			ListenerID: 2,
+			IPAddress:  orText(e.IP, "0.0.0.0"),
+			IsIPv4:     true,
+			Port:       e.Port,
+			Type:       2,
+			TypeDesc:   "DATABASE_MIRRORING",
+			StateDesc:  "ONLINE",
+			StartTime:  in.started,
+		})
 	}
 	return l, nil
 }

@@ -14,7 +14,8 @@ func (in *Instance) alterable(id SessionID, name string) (*group, error) {
 	}
 	g := in.groupByName(name)
 	if g == nil || !in.mayAlterGroup(s, g.id()) {
-		return nil, msg(15151, 16, 1, "Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
+		return nil, msg(15151, 16, 1,
+			"Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
 	}
 	return g, nil
 }
@@ -23,11 +24,18 @@ func (in *Instance) alterable(id SessionID, name string) (*group, error) {
 func (in *Instance) groupStatement(s *session) error {
 	switch {
 	case s.db != MasterID:
-		return msg(35208, 16, 1, "Availability-group DDL operations are permitted only when you are using the master database. Run the USE MASTER statement, and retry your availability-group DDL command.")
+		return msg(35208, 16, 1,
+			"Availability-group DDL operations are permitted only when you are using the master database. "+
+				"Run the USE MASTER statement, and retry your availability-group DDL command.")
 	case s.txn != nil:
 		return msg(574, 16, 0, "ALTER AVAILABILITY GROUP statement cannot be used inside a user transaction.")
 	case !in.cfg.HADR:
-		return msg(35221, 16, 1, "Could not process the operation. Always On Availability Groups replica manager is disabled on this instance of SQL Server. Enable Always On Availability Groups, by using the SQL Server Configuration Manager. Then, restart the SQL Server service, and retry the currently operation. For information about how to enable and disable Always On Availability Groups, see SQL Server Books Online.")
+		return msg(35221, 16, 1,
+			"Could not process the operation. Always On Availability Groups replica manager is disabled on this "+
+				"instance of SQL Server. Enable Always On Availability Groups, by using the SQL Server Configuration "+
+				"Manager. Then, restart the SQL Server service, and retry the currently operation. "+
+				"For information about how to enable and disable Always On Availability Groups, "+
+				"see SQL Server Books Online.")
 	}
 	return nil
 }
@@ -42,11 +50,15 @@ func (in *Instance) Failover(now time.Time, id SessionID, name string, force boo
 	}
 	if g.st.Config.ClusterType == ClusterExternal {
 		if v, ok := in.SessionContext(id, "external_cluster"); !ok || !strings.EqualFold(v, "yes") {
-			return 0, msg(47104, 16, 1, "This operation cannot be performed on the availability group '%s' because it has EXTERNAL cluster type. Use the cluster management tools to perform the operation.", name)
+			return 0, msg(47104, 16, 1,
+				"This operation cannot be performed on the availability group '%s' because it has EXTERNAL cluster "+
+					"type. Use the cluster management tools to perform the operation.", name)
 		}
 	}
 	if g.st.Config.ClusterType == ClusterNone && !force {
-		return 0, msg(47122, 16, 1, "Cannot failover an availability replica for availability group '%s' since it has CLUSTER_TYPE = NONE. Only force failover is supported in this version of SQL Server.", name)
+		return 0, msg(47122, 16, 1,
+			"Cannot failover an availability replica for availability group '%s' since it has CLUSTER_TYPE = NONE. "+
+				"Only force failover is supported in this version of SQL Server.", name)
 	}
 	left := g.recovered.Sub(now)
 	if in.cfg.Readings.FailoverWaitsForRedo {
@@ -73,20 +85,46 @@ func (g *group) failover(force bool) error {
 	local := g.local()
 	switch {
 	case g.role == RolePrimary:
-		return msg(41122, 16, 1, "Cannot failover availability group '%s' to this instance of SQL Server.  The local availability replica is already the primary replica of the availability group.  To failover this availability group to another instance of SQL Server, run the failover command on that instance of SQL Server.  If local instance of SQL Server is intended to host the primary replica of the availability group, then no action is required.", name)
+		return msg(41122, 16, 1,
+			"Cannot failover availability group '%s' to this instance of SQL Server.  The local availability replica "+
+				"is already the primary replica of the availability group.  To failover this availability group to "+
+				"another instance of SQL Server, run the failover command on that instance of SQL Server.  If local "+
+				"instance of SQL Server is intended to host the primary replica of the availability group, "+
+				"then no action is required.", name)
 	case local.Availability == ConfigurationOnly:
-		return msg(47109, 16, 1, "Availability group '%s' cannot failover to this replica. Configuration-only replicas cannot become primary. An attempt to fail over to a configuration-only replica was made.", name)
+		return msg(47109, 16, 1,
+			"Availability group '%s' cannot failover to this replica. "+
+				"Configuration-only replicas cannot become primary. An attempt to fail over to a configuration-only "+
+				"replica was made.", name)
 	case g.failingOver:
-		return msg(41113, 16, 1, "Cannot failover availability group '%s' to this instance of SQL Server because a failover command is already pending on the local replica of this availability group.  Wait for the pending failover command to complete before issuing another failover command.", name)
+		return msg(41113, 16, 1,
+			"Cannot failover availability group '%s' to this instance of SQL Server because a failover command is "+
+				"already pending on the local replica of this availability group.  Wait for the pending failover "+
+				"command to complete before issuing another failover command.", name)
 	case g.format() > g.in.cfg.Major:
 		return g.err41191()
 	case !force && !g.failoverReady():
-		return msg(41142, 16, 34, "The availability replica for availability group '%s' on this instance of SQL Server cannot become the primary replica. One or more databases are not synchronized or have not joined the availability group. If the availability replica uses the asynchronous-commit mode, consider performing a forced manual failover (with possible data loss). Otherwise, once all local secondary databases are joined and synchronized, you can perform a planned manual failover to this secondary replica (without data loss). For more information, see SQL Server Books Online.", name)
+		return msg(41142, 16, 34,
+			"The availability replica for availability group '%s' on this instance of SQL Server cannot become the "+
+				"primary replica. One or more databases are not synchronized or have not joined the availability "+
+				"group. If the availability replica uses the asynchronous-commit mode, consider performing a forced "+
+				"manual failover (with possible data loss). Otherwise, once all local secondary databases are joined "+
+				"and synchronized, you can perform a planned manual failover to this secondary replica (without data "+
+				"loss). For more information, see SQL Server Books Online.", name)
 	}
 	for _, m := range g.members {
 		if m.db != nil && (m.db.suspect || m.db.pending) && !force {
-			return Errors{msg(35253, 16, 1, "Database \"%s\" is not in the correct state to become the primary database. The log must be restored from the previous primary replica to bring the database out of the reinitializing state.", m.name),
-				msg(41160, 16, 0, "Failed to designate the local availability replica of availability group '%s' as the primary replica.  The operation encountered SQL Server error 35253 and has been terminated.  Check the preceding error and the SQL Server error log for more details about the error and corrective actions.", name)}
+			return Errors{
+				msg(35253, 16, 1,
+					"Database \"%s\" is not in the correct state to become the primary database. "+
+						"The log must be restored from the previous primary replica to bring the database out of the "+
+						"reinitializing state.", m.name),
+				msg(41160, 16, 0,
+					"Failed to designate the local availability replica of availability group '%s' as the primary "+
+						"replica.  The operation encountered SQL Server error 35253 and has been terminated.  Check "+
+						"the preceding error and the SQL Server error log for more details about the error and "+
+						"corrective actions.", name),
+			}
 		}
 	}
 	g.beginFailover(force)
@@ -101,7 +139,12 @@ func (g *group) failoverReady() bool {
 		return false
 	}
 	for _, m := range g.members {
-		if m.db == nil || m.db.content == nil || m.db.state.Restoring || m.seed != nil || m.broken || m.db.state.Reverting {
+		if m.db == nil ||
+			m.db.content == nil ||
+			m.db.state.Restoring ||
+			m.seed != nil ||
+			m.broken ||
+			m.db.state.Reverting {
 			return false
 		}
 		if m.undoTo != 0 && m.db.end < m.undoTo {
@@ -245,7 +288,9 @@ func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (
 		return 0, g.err41104()
 	}
 	if g.failingOver {
-		return 0, msg(41138, 17, 1, "Cannot accept the operation on availability group '%s' because it is currently processing another operation. Retry the operation later.", name)
+		return 0, msg(41138, 17, 1,
+			"Cannot accept the operation on availability group '%s' because it is currently processing another "+
+				"operation. Retry the operation later.", name)
 	}
 	if g.st.Latch != nil && !g.latchFree() {
 		return 0, g.err41104()
@@ -329,7 +374,9 @@ func (g *group) latch(p *peer) {
 		l.Peer = p.link.restarts
 	}
 	g.put(func(st *GroupState) { st.Latch = l })
-	in.log(35207, "Server", "Connection attempt on availability group id '%s' from replica id '%s' to replica id '%s' failed because of error 41104, severity 16, state 5.", g.id(), g.st.Replica, p.id)
+	in.log(35207, "Server",
+		"Connection attempt on availability group id '%s' from replica id '%s' to replica id '%s' failed because of "+
+			"error 41104, severity 16, state 5.", g.id(), g.st.Replica, p.id)
 	g.stopWanting(true)
 }
 
@@ -347,7 +394,11 @@ func (g *group) latchFree() bool {
 		free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own && p.link.restarts > l.Peer)
 	}
 	for _, p := range g.peers {
-		if p.link != nil && p.known && p.status.Role == RolePrimary && p.replica().Server != l.Primary && in.srv.Endpoint != nil {
+		if p.link != nil &&
+			p.known &&
+			p.status.Role == RolePrimary &&
+			p.replica().Server != l.Primary &&
+			in.srv.Endpoint != nil {
 			free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own)
 		}
 	}

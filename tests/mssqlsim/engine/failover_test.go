@@ -42,7 +42,9 @@ func TestUnplannedFailoverKeepsEveryAcknowledgedCommit(t *testing.T) {
 	if err := a.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
-	c.until("a synchronised again", 30*time.Second, func() bool { return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED" })
+	c.until("a synchronised again", 30*time.Second, func() bool {
+		return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED"
+	})
 	want := make([]int, 21)
 	for i := range want {
 		want[i] = i
@@ -65,7 +67,9 @@ func TestPlannedFailoverInPlaceSwapsTheRoles(t *testing.T) {
 	}
 	b.waitPrimary()
 	c.until("a SECONDARY", 5*time.Second, func() bool { return a.role("ag") == 2 })
-	c.until("all synchronised", 20*time.Second, func() bool { return b.sync(a) == "SYNCHRONIZED" && b.sync(d) == "SYNCHRONIZED" })
+	c.until("all synchronised", 20*time.Second, func() bool {
+		return b.sync(a) == "SYNCHRONIZED" && b.sync(d) == "SYNCHRONIZED"
+	})
 	b.sa().mustInsert("db", 2)
 	if got, err := a.sa().rows("db"); err != nil || len(got) != 2 {
 		t.Fatalf("a: %v %v", got, err)

@@ -104,7 +104,8 @@ func (in *Instance) SetDiskFull(full bool) { in.faults.diskFull = full }
 func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[string]string) error {
 	in.begin(now)
 	if !in.isSysadmin(in.session(id)) {
-		return msg(229, 14, 5, "The EXECUTE permission was denied on the object 'fault', database 'mssqlsim', schema 'dbo'.")
+		return msg(229, 14, 5,
+			"The EXECUTE permission was denied on the object 'fault', database 'mssqlsim', schema 'dbo'.")
 	}
 	bad := func(what string) error { return msg(102, 15, 1, "Incorrect syntax near '%s'.", what) }
 	on := args["on"] != "0"
@@ -118,7 +119,8 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 	db := func() (*database, error) {
 		d := in.databaseByName(args["database"])
 		if d == nil {
-			return nil, msg(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.", args["database"])
+			return nil, msg(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.",
+				args["database"])
 		}
 		return d, nil
 	}
@@ -195,8 +197,14 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 			return bad(args["state"])
 		}
 		c := args["component"]
-		in.faults.components = slices.DeleteFunc(in.faults.components, func(r DiagnosticsRow) bool { return r.ComponentName == c })
-		in.faults.components = append(in.faults.components, DiagnosticsRow{ComponentName: c, State: n, StateDesc: names[n]})
+		in.faults.components = slices.DeleteFunc(in.faults.components, func(r DiagnosticsRow) bool {
+			return r.ComponentName == c
+		})
+		in.faults.components = append(in.faults.components, DiagnosticsRow{
+			ComponentName: c,
+			State:         n,
+			StateDesc:     names[n],
+		})
 	case "diagnosticshang":
 		in.faults.diagHang = on
 	case "agentstarting":
@@ -216,7 +224,9 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 	case "latch":
 		g := in.groupByName(args["ag"])
 		if g == nil || len(g.peers) == 0 {
-			return msg(15151, 16, 1, "Cannot alter the availability group '%s', because it does not exist or you do not have permission.", args["ag"])
+			return msg(15151, 16, 1,
+				"Cannot alter the availability group '%s', because it does not exist or you do not have permission.",
+				args["ag"])
 		}
 		p := g.peers[0]
 		for _, x := range g.peers {

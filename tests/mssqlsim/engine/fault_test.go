@@ -66,7 +66,11 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 					t.Fatalf("a lives: %v %v", w, err)
 				}
 			case "propose", "configure":
-				_, _ = a.sa().start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				_, _ = a.sa().start(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{FailureLevel: ptr(2)})
 				})
 			default:
@@ -105,7 +109,9 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 			}
 			for _, n := range []*node{a, b, d} {
 				if n != p {
-					c.until(n.name+" synchronised", 30*time.Second, func() bool { return n.role("ag") == 2 && p.sync(n) == "SYNCHRONIZED" })
+					c.until(n.name+" synchronised", 30*time.Second, func() bool {
+						return n.role("ag") == 2 && p.sync(n) == "SYNCHRONIZED"
+					})
 				}
 			}
 			if got, err := p.sa().rows("db"); err != nil || !slices.Contains(got, 1) {
@@ -210,7 +216,10 @@ func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 			}
 			seeding := func(automatic bool) {
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-					return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "b", SeedingAutomatic: &automatic})
+					return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{
+						Server:           "b",
+						SeedingAutomatic: &automatic,
+					})
 				})
 			}
 			seeding(true) // it is AUTOMATIC already: nothing happens
@@ -234,7 +243,11 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 	manual := spec(b, engine.SynchronousCommit)
 	manual.SeedingAutomatic = ptr(false)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(), Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), manual}})
+		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+			Name:     "ag",
+			Options:  external(),
+			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), manual},
+		})
 	})
 	b.join()
 	c.until("b SECONDARY", 10*time.Second, func() bool { return b.role("ag") == 2 })
@@ -245,7 +258,11 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 	content := func(kind engine.BackupKind) (f []engine.Device) {
 		s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) (err error) {
 			f = []engine.Device{{Name: "/backup/db"}}
-			run, err := in.BeginBackup(now, id, engine.BackupSpec{Database: "db", Kind: kind, Devices: []string{f[0].Name}})
+			run, err := in.BeginBackup(now, id, engine.BackupSpec{
+				Database: "db",
+				Kind:     kind,
+				Devices:  []string{f[0].Name},
+			})
 			if err != nil {
 				return err
 			}
@@ -283,7 +300,10 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 		})
 	}
 	wantNumber(t, "log without full", restore(engine.RestoreSpec{Kind: engine.BackupLog, Devices: logs}), 3013)
-	for _, r := range []engine.RestoreSpec{{Devices: full, NoRecovery: true}, {Kind: engine.BackupLog, Devices: logs, NoRecovery: true}} {
+	for _, r := range []engine.RestoreSpec{
+		{Devices: full, NoRecovery: true},
+		{Kind: engine.BackupLog, Devices: logs, NoRecovery: true},
+	} {
 		if err := restore(r); err != nil {
 			t.Fatal(err)
 		}
@@ -295,7 +315,8 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 	if got, err := sb.rows("db"); err != nil || !slices.Equal(got, []int{1, 2, 3}) {
 		t.Fatalf("b has %v %v", got, err)
 	}
-	if m := engine.Messages(restore(engine.RestoreSpec{Devices: full, Replace: true})); len(m) != 2 || m[0].Number != 3104 {
+	if m := engine.Messages(restore(engine.RestoreSpec{Devices: full, Replace: true})); len(m) != 2 ||
+		m[0].Number != 3104 {
 		t.Fatalf("RESTORE over a member: %v", m)
 	}
 }

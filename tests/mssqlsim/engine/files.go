@@ -81,7 +81,9 @@ func (m *MemoryFiles) Remove(path string) {
 func (m *MemoryFiles) List(prefix string) []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.files)), func(p string) bool { return !strings.HasPrefix(p, prefix) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.files)), func(p string) bool {
+		return !strings.HasPrefix(p, prefix)
+	})
 }
 
 // SetCapacity bounds the bytes of all files together; 0 is no bound.

@@ -49,11 +49,18 @@ func (f *Foreign) describe(set *BackupSetRow, content []byte) {
 }
 
 // Containers are those of a database, for sys.filegroups and sys.fulltext_catalogs.
-func (in *Instance) Containers(now time.Time, id SessionID, db DatabaseID, kinds ...ContainerKind) ([]Container, error) {
+func (in *Instance) Containers(
+	now time.Time,
+	id SessionID,
+	db DatabaseID,
+	kinds ...ContainerKind,
+) ([]Container, error) {
 	if _, _, err := in.open(now, id, db, false); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(in.database(db).state.Containers), func(c Container) bool { return !slices.Contains(kinds, c.Kind) }), nil
+	return slices.DeleteFunc(slices.Clone(in.database(db).state.Containers), func(c Container) bool {
+		return !slices.Contains(kinds, c.Kind)
+	}), nil
 }
 
 // MayOpen refuses a set whose certificate the server lacks: 33111.
@@ -79,8 +86,13 @@ func unplaced(set *BackupSetRow, r RestoreSpec, paths []string) (l Errors) {
 	}
 	for _, f := range all {
 		if strings.Contains(f.Path, `:\`) {
-			l = append(l, msg(5133, 16, 1, "Directory lookup for the file \"%s\" failed with the operating system error 2(The system cannot find the file specified.).", f.Path),
-				msg(3156, 16, 3, "File '%s' cannot be restored to '%s'. Use WITH MOVE to identify a valid location for the file.", f.Name, f.Path))
+			l = append(l,
+				msg(5133, 16, 1,
+					"Directory lookup for the file \"%s\" failed with the operating system error 2(The system cannot "+
+						"find the file specified.).", f.Path),
+				msg(3156, 16, 3,
+					"File '%s' cannot be restored to '%s'. Use WITH MOVE to identify a valid location for the file.",
+					f.Name, f.Path))
 		}
 	}
 	return l
@@ -112,11 +124,17 @@ func Inflate(w io.WriterAt, content []byte, filler io.Reader, n int64) error {
 		return err
 	}
 	_, end := out.Write(appendFrame(nil, frameEnd, nil))
-	_, err = w.WriteAt(binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint32(append(b, frameFill...), uint32(n)), sum.Sum32()), 0)
+	_, err = w.WriteAt(
+		binary.LittleEndian.AppendUint32(
+			binary.LittleEndian.AppendUint32(append(b, frameFill...), uint32(n)), sum.Sum32(),
+		),
+		0,
+	)
 	return errors.Join(end, err)
 }
 
-// Condense reads a device without its filler. A set whose filler is cut short, or damaged if verify is true, becomes so itself.
+// Condense reads a device without its filler. A set whose filler is cut short, or damaged if verify is
+// true, becomes so itself.
 func Condense(r io.ReaderAt, size int64, verify bool) ([]byte, error) {
 	read := func(from, until int64) ([]byte, error) {
 		b := make([]byte, until-from)
@@ -143,7 +161,9 @@ func Condense(r io.ReaderAt, size int64, verify bool) ([]byte, error) {
 		after, err := read(at+frameHead+n, size)
 		if err == nil && verify {
 			sum := crc32.NewIEEE()
-			if _, err = io.CopyBuffer(sum, io.NewSectionReader(r, at+frameHead, n), make([]byte, 1<<20)); sum.Sum32() != binary.LittleEndian.Uint32(head[8:]) {
+			if _, err = io.CopyBuffer(
+				sum, io.NewSectionReader(r, at+frameHead, n), make([]byte, 1<<20),
+			); sum.Sum32() != binary.LittleEndian.Uint32(head[8:]) {
 				after[len(after)-1]++
 			}
 		}

@@ -209,7 +209,8 @@ func (g *group) rewire() {
 		}
 		peers = append(peers, p)
 	}
-	same := slices.Equal(g.peers, peers) && slices.EqualFunc(g.wired, cfg.Databases, func(id GUID, d GroupDatabase) bool { return id == d.ID })
+	same := slices.Equal(g.peers, peers) &&
+		slices.EqualFunc(g.wired, cfg.Databases, func(id GUID, d GroupDatabase) bool { return id == d.ID })
 	g.peers = peers
 	if same {
 		return
@@ -302,11 +303,18 @@ func (g *group) setRole(r Role, from, to string) {
 	g.role = r
 	g.roleSince = g.in.now
 	g.offlined = false
-	g.in.log(19406, "Server", "The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The state changed because the local replica changed its role. For more information, see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.", g.st.Config.Name, from, to)
+	g.in.log(19406, "Server",
+		"The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The "+
+			"state changed because the local replica changed its role. For more information, "+
+			"see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.",
+		g.st.Config.Name, from, to)
 	if old != r {
 		for _, m := range g.members {
 			if m.db != nil {
-				g.in.log(1480, "Server", "The availability group database \"%s\" is changing roles from \"%s\" to \"%s\" because the mirroring session or availability group failed over due to role synchronization. This is an informational message only. No user action is required.", m.name, old, r)
+				g.in.log(1480, "Server",
+					"The availability group database \"%s\" is changing roles from \"%s\" to \"%s\" because the "+
+						"mirroring session or availability group failed over due to role synchronization. "+
+						"This is an informational message only. No user action is required.", m.name, old, r)
 			}
 		}
 	}
@@ -328,7 +336,14 @@ func (g *group) start() {
 }
 
 func (g *group) status() GroupStatus {
-	s := GroupStatus{Group: g.id(), Name: g.st.Config.Name, Replica: g.st.Replica, Role: g.role, Sequence: g.st.Config.Sequence, Major: g.in.cfg.Major}
+	s := GroupStatus{
+		Group:    g.id(),
+		Name:     g.st.Config.Name,
+		Replica:  g.st.Replica,
+		Role:     g.role,
+		Sequence: g.st.Config.Sequence,
+		Major:    g.in.cfg.Major,
+	}
 	if g.role == RolePrimary {
 		s.PrimaryFor = g.in.now.Sub(g.roleSince)
 		s.Ready = true
@@ -367,7 +382,11 @@ func (p *peer) connectError(number int, text string) {
 	p.errNum, p.errText, p.errAt = number, text, p.group.in.wall()
 	if p.group.role == RolePrimary && (p.missing.IsZero() || p.group.in.now.Sub(p.missing) > time.Minute) {
 		p.missing = p.group.in.now
-		p.group.in.log(35201, "Server", "A connection timeout has occurred while attempting to establish a connection to availability replica '%s' with id [%s]. Either a networking or firewall issue exists, or the endpoint address provided for the replica is not the database mirroring endpoint of the host server instance.", p.replica().Server, p.id)
+		p.group.in.log(35201, "Server",
+			"A connection timeout has occurred while attempting to establish a connection to availability replica "+
+				"'%s' with id [%s]. Either a networking or firewall issue exists, or the endpoint address provided "+
+				"for the replica is not the database mirroring endpoint of the host server instance.",
+			p.replica().Server, p.id)
 	}
 }
 
@@ -444,7 +463,8 @@ func (g *group) peerStatus(l *link, st GroupStatus) {
 func (g *group) supersede() {
 	if !g.superseded {
 		g.superseded = true
-		g.in.log(0, "Server", "Availability group '%s': another replica has become primary with a newer configuration.", g.st.Config.Name)
+		g.in.log(0, "Server", "Availability group '%s': another replica has become primary with a newer configuration.",
+			g.st.Config.Name)
 	}
 }
 
@@ -473,9 +493,13 @@ func (g *group) remove() {
 		}
 	}
 	key := g.id().String()
-	if slices.ContainsFunc(in.srv.Permissions, func(p *Permission) bool { return p.Class == ClassGroup && p.Object == key }) {
+	if slices.ContainsFunc(in.srv.Permissions, func(p *Permission) bool {
+		return p.Class == ClassGroup && p.Object == key
+	}) {
 		in.changeServer(func(st *ServerState) {
-			st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool { return p.Class == ClassGroup && p.Object == key })
+			st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool {
+				return p.Class == ClassGroup && p.Object == key
+			})
 		})
 	}
 }

@@ -100,10 +100,19 @@ func (h History) Sets() (n int64) {
 // DeclareHistory adds log backups to msdb, from a local time on. They cost time, and a query sees only the oldest.
 func (in *Instance) DeclareHistory(now, from time.Time, sets int64, every time.Duration) {
 	in.begin(now)
-	in.addBackup(BackupSetRow{Database: "declared", Type: "L", Version: "16.0.0.0", Start: from, Finish: from, Followers: sets - 1, Every: every})
+	in.addBackup(BackupSetRow{
+		Database:  "declared",
+		Type:      "L",
+		Version:   "16.0.0.0",
+		Start:     from,
+		Finish:    from,
+		Followers: sets - 1,
+		Every:     every,
+	})
 }
 
-// HistoryDelay is how long it takes to search all backup sets, and to delete those before a local time. No index is assumed.
+// HistoryDelay is how long it takes to search all backup sets, and to delete those before a local time.
+// No index is assumed.
 func (in *Instance) HistoryDelay(before time.Time) time.Duration {
 	delay := time.Duration(in.history.Sets()) * in.cfg.Timings.ScanBackupSet
 	for i := range in.history.Backups {
@@ -116,7 +125,9 @@ func (in *Instance) addBackup(set BackupSetRow) int {
 	set.ID = in.srv.NextBackup
 	set.MediaID = in.srv.NextBackup
 	if set.Position > 1 {
-		if i := slices.IndexFunc(in.history.Backups, func(b BackupSetRow) bool { return b.MediaGUID == set.MediaGUID }); i >= 0 {
+		if i := slices.IndexFunc(in.history.Backups, func(b BackupSetRow) bool {
+			return b.MediaGUID == set.MediaGUID
+		}); i >= 0 {
 			set.MediaID = in.history.Backups[i].MediaID
 		}
 	}
@@ -144,7 +155,8 @@ func (in *Instance) addRestore(row RestoreRow, set *BackupSetRow) {
 func (in *Instance) DeleteBackupHistory(now time.Time, id SessionID, before time.Time) error {
 	in.begin(now)
 	if !in.dbCan(in.session(id), in.database(MSDBID), "", "EXECUTE") {
-		return msg(229, 14, 5, "The EXECUTE permission was denied on the object 'sp_delete_backuphistory', database 'msdb', schema 'dbo'.")
+		return msg(229, 14, 5,
+			"The EXECUTE permission was denied on the object 'sp_delete_backuphistory', database 'msdb', schema 'dbo'.")
 	}
 	in.history.forget(before)
 	in.persist(ForgetHistory{Before: before})
@@ -167,9 +179,16 @@ func (in *Instance) LogStats(now time.Time, id SessionID, db DatabaseID) (row Lo
 	if d == nil || d.state.Restoring || !in.maySee(in.session(id), d) {
 		return row, false
 	}
-	return LogStatsRow{DatabaseRow: in.databaseRow(d), Min: beyond(d.image.LSN), End: beyond(d.end), Backup: beyond(d.state.LogBackup),
-		Checkpoint: beyond(max(d.image.LSN, d.state.Base)), BackupTime: d.state.LogTime, ActiveBytes: recordBytes(d.log),
-		Secondary: d.member != nil && d.member.group.role != RolePrimary}, true
+	return LogStatsRow{
+		DatabaseRow: in.databaseRow(d),
+		Min:         beyond(d.image.LSN),
+		End:         beyond(d.end),
+		Backup:      beyond(d.state.LogBackup),
+		Checkpoint:  beyond(max(d.image.LSN, d.state.Base)),
+		BackupTime:  d.state.LogTime,
+		ActiveBytes: recordBytes(d.log),
+		Secondary:   d.member != nil && d.member.group.role != RolePrimary,
+	}, true
 }
 
 // SpaceRow is the row of sys.dm_db_file_space_usage. All pages of a data file count as used.
@@ -184,7 +203,11 @@ func (in *Instance) Space(now time.Time, id SessionID, db DatabaseID) (SpaceRow,
 	if err != nil {
 		return SpaceRow{}, err
 	}
-	return SpaceRow{DatabaseID: db, Pages: in.dataBytes(v.db) / pageBytes, Modified: in.changedBytes(v.db) / pageBytes}, in.viewState(s)
+	return SpaceRow{
+		DatabaseID: db,
+		Pages:      in.dataBytes(v.db) / pageBytes,
+		Modified:   in.changedBytes(v.db) / pageBytes,
+	}, in.viewState(s)
 }
 
 // changedBytes is the size of a differential backup.

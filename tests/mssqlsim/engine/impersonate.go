@@ -17,7 +17,14 @@ type identity struct {
 
 // become puts the present identity aside.
 func (s *session) become(p *Principal, fixed bool) {
-	s.before = append(s.before, identity{login: s.login, principal: s.principal, db: s.db, fixed: fixed, confined: s.confined, user: s.user})
+	s.before = append(s.before, identity{
+		login:     s.login,
+		principal: s.principal,
+		db:        s.db,
+		fixed:     fixed,
+		confined:  s.confined,
+		user:      s.user,
+	})
 	s.login = p.ID
 	s.principal = p
 }
@@ -48,8 +55,13 @@ func (in *Instance) ExecuteAsLogin(now time.Time, id SessionID, login string, no
 	in.begin(now)
 	s := in.session(id)
 	p := in.committed(s).login(login)
-	if p == nil || p.Type != "S" || (p.IsDisabled && in.cfg.Readings.DisabledNotImpersonated) || !in.mayImpersonate(s, p) {
-		return msg(15406, 16, 1, "Cannot execute as the server principal because the principal \"%s\" does not exist, this type of principal cannot be impersonated, or you do not have permission.", login)
+	if p == nil ||
+		p.Type != "S" ||
+		(p.IsDisabled && in.cfg.Readings.DisabledNotImpersonated) ||
+		!in.mayImpersonate(s, p) {
+		return msg(15406, 16, 1,
+			"Cannot execute as the server principal because the principal \"%s\" does not exist, "+
+				"this type of principal cannot be impersonated, or you do not have permission.", login)
 	}
 	s.become(p, noRevert)
 	return nil
@@ -81,7 +93,9 @@ func (in *Instance) Revert(now time.Time, id SessionID) error {
 	case b.fixed:
 		return msg(15196, 16, 1, "The current security context is non-revertible. The \"Revert\" statement failed.")
 	case b.db != s.db:
-		return msg(15199, 16, 1, "The current security context cannot be reverted. Please switch to the original database where 'Execute As' was called and try it again.")
+		return msg(15199, 16, 1,
+			"The current security context cannot be reverted. Please switch to the original database where 'Execute "+
+				"As' was called and try it again.")
 	}
 	s.revert()
 	return nil
@@ -125,7 +139,9 @@ func (in *Instance) ExecuteAsUser(now time.Time, id SessionID, user string, noRe
 }
 
 func notImpersonated(user string) error {
-	return msg(15517, 16, 1, "Cannot execute as the database principal because the principal \"%s\" does not exist, this type of principal cannot be impersonated, or you do not have permission.", user)
+	return msg(15517, 16, 1,
+		"Cannot execute as the database principal because the principal \"%s\" does not exist, "+
+			"this type of principal cannot be impersonated, or you do not have permission.", user)
 }
 
 // actAs makes the session a user of the database.
@@ -143,7 +159,10 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 	}
 	switch {
 	case u.ID == 1 && !slices.Equal(u.SID, v.db.state.Owner):
-		return msg(33009, 16, 2, "The database owner SID recorded in the master database differs from the database owner SID recorded in database '%s'. You should correct this situation by resetting the owner of database '%s' using the ALTER AUTHORIZATION statement.", v.db.state.Name, v.db.state.Name)
+		return msg(33009, 16, 2,
+			"The database owner SID recorded in the master database differs from the database owner SID recorded in "+
+				"database '%s'. You should correct this situation by resetting the owner of database '%s' using the "+
+				"ALTER AUTHORIZATION statement.", v.db.state.Name, v.db.state.Name)
 	case l == nil:
 		return notImpersonated(user)
 	}
@@ -161,7 +180,8 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 func (in *Instance) Chained(from, to DatabaseID) bool {
 	a := in.database(from)
 	b := in.database(to)
-	return from == to || (a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner))
+	return from == to ||
+		(a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner))
 }
 
 // Impersonations counts the EXECUTE AS that are not reverted. At its end a module or dynamic text goes back to

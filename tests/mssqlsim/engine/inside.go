@@ -102,8 +102,8 @@ func (t *transaction) recordInside() error {
 	})
 }
 
-// changeState changes the state of a contained group, or of the instance for nil, outside of any transaction. Nobody waits
-// for the secondaries, and on a secondary nothing changes.
+// changeState changes the state of a contained group, or of the instance for nil, outside of any transaction. Nobody
+// waits for the secondaries, and on a secondary nothing changes.
 func (in *Instance) changeState(g *group, change func(*ServerState)) {
 	if g == nil {
 		in.changeServer(change)
@@ -165,7 +165,9 @@ func (in *Instance) listed(s *session) []*database {
 	if s.inside == nil {
 		return in.dbs
 	}
-	l := slices.DeleteFunc(slices.Clone(in.dbs), func(d *database) bool { return d.state.ID != TempDBID && d.container() != s.inside })
+	l := slices.DeleteFunc(slices.Clone(in.dbs), func(d *database) bool {
+		return d.state.ID != TempDBID && d.container() != s.inside
+	})
 	slices.SortFunc(l, func(a, b *database) int { return int(s.idOf(a) - s.idOf(b)) })
 	return l
 }
@@ -201,8 +203,8 @@ func (in *Instance) entrance(r LoginRequest) (*group, error) {
 	return g, in.usable(&session{req: r, since: in.wall()}, master, false)
 }
 
-// shutOut tells whether the users of a database do not count for a session, because its login is one of the instance and the
-// database has joined a contained group.
+// shutOut tells whether the users of a database do not count for a session, because its login is one of the instance
+// and the database has joined a contained group.
 func (in *Instance) shutOut(s *session, d *database) bool {
 	return s.inside == nil && d.container() != nil && !in.cfg.Readings.ContainedOpenToUse
 }
@@ -210,21 +212,22 @@ func (in *Instance) shutOut(s *session, d *database) bool {
 // Inside tells whether the session is inside a contained group.
 func (in *Instance) Inside(id SessionID) bool { return in.session(id).inside != nil }
 
-// RefusedInside is the answer to a statement that only a session of the instance may run. No source has the number of the
-// real one, so it is that of statements which the simulator does not have.
+// RefusedInside is the answer to a statement that only a session of the instance may run. No source has the number of
+// the real one, so it is that of statements which the simulator does not have.
 func RefusedInside(what string) error {
 	return msg(40515, 16, 1, "%s is not supported in a session inside a contained availability group.", what)
 }
 
-// MayCreateInside tells whether a session inside may create and restore databases: from 2025 CU1 on, with a key of its context.
+// MayCreateInside tells whether a session inside may create and restore databases: from 2025 CU1 on, with
+// a key of its context.
 func (in *Instance) MayCreateInside(id SessionID) bool {
 	const cu1 = "17.0.4006"
 	v, _ := in.SessionContext(id, "allow_cag_create_db")
 	return v == "1" && in.cfg.Version >= cu1 // builds have four digits
 }
 
-// drawn is the state with the counters from which the session takes ids, and draw advances one. Inside a group that is a part
-// of the transaction, which holds the lock of ServerCatalog.
+// drawn is the state with the counters from which the session takes ids, and draw advances one. Inside a group that is
+// a part of the transaction, which holds the lock of ServerCatalog.
 func (in *Instance) drawn(s *session) *ServerState {
 	if s.inside == nil {
 		return in.srv

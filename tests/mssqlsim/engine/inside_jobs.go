@@ -54,5 +54,6 @@ func (in *Instance) refuseStart(s *session) error {
 	}) {
 		return nil
 	}
-	return msg(47149, 16, 1, "Cannot start a job of contained availability group '%s' on a secondary replica.", s.inside.st.Config.Name)
+	return msg(47149, 16, 1, "Cannot start a job of contained availability group '%s' on a secondary replica.",
+		s.inside.st.Config.Name)
 }

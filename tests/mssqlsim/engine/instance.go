@@ -95,9 +95,15 @@ func (c Config) withDefaults() Config {
 	}
 	d := DefaultTimings()
 	for _, f := range []struct{ v, def *time.Duration }{
-		{v: &c.Timings.PromotionMin, def: &d.PromotionMin}, {v: &c.Timings.PromotionMax, def: &d.PromotionMax}, {v: &c.Timings.Recovery, def: &d.Recovery},
-		{v: &c.Timings.RoleChange, def: &d.RoleChange}, {v: &c.Timings.Redial, def: &d.Redial}, {v: &c.Timings.AttachWait, def: &d.AttachWait},
-		{v: &c.Timings.JoinWait, def: &d.JoinWait}, {v: &c.Timings.SeedStep, def: &d.SeedStep}, {v: &c.Timings.SeedGigabyte, def: &d.SeedGigabyte},
+		{v: &c.Timings.PromotionMin, def: &d.PromotionMin},
+		{v: &c.Timings.PromotionMax, def: &d.PromotionMax},
+		{v: &c.Timings.Recovery, def: &d.Recovery},
+		{v: &c.Timings.RoleChange, def: &d.RoleChange},
+		{v: &c.Timings.Redial, def: &d.Redial},
+		{v: &c.Timings.AttachWait, def: &d.AttachWait},
+		{v: &c.Timings.JoinWait, def: &d.JoinWait},
+		{v: &c.Timings.SeedStep, def: &d.SeedStep},
+		{v: &c.Timings.SeedGigabyte, def: &d.SeedGigabyte},
 		{v: &c.Timings.EncryptionScan, def: &d.EncryptionScan},
 	} {
 		if *f.v == 0 {
@@ -111,7 +117,14 @@ func (c Config) withDefaults() Config {
 // records to the same disk. An empty disk is initialised first.
 func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 	cfg = cfg.withDefaults()
-	in := &Instance{cfg: cfg, volume: disk.Files, now: now, waits: map[WaitID]*wait{}, nextLink: 1, traceFlags: cfg.TraceFlags}
+	in := &Instance{
+		cfg:        cfg,
+		volume:     disk.Files,
+		now:        now,
+		waits:      map[WaitID]*wait{},
+		nextLink:   1,
+		traceFlags: cfg.TraceFlags,
+	}
 	in.nobody = &session{dead: true, db: MasterID, principal: &Principal{}}
 	if disk.IsEmpty() {
 		in.rnd.s = mix(cfg.Seed, hashName(cfg.ServerName))
@@ -137,12 +150,16 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 		})
 		in.load(disk)
 	}
-	in.log(0, "Server", "Microsoft SQL Server (%s) - %s, %s on Linux (%s %s)", ProductYear(cfg.Major), cfg.Version, cfg.Edition, cfg.HostDistribution, cfg.HostRelease)
+	in.log(0, "Server", "Microsoft SQL Server (%s) - %s, %s on Linux (%s %s)",
+		ProductYear(cfg.Major), cfg.Version, cfg.Edition, cfg.HostDistribution, cfg.HostRelease)
 	in.log(0, "Server", "Server process ID is %d.", cfg.ProcessID)
 	for _, d := range in.dbs {
 		in.reopen(d)
 		if d.member != nil {
-			in.log(35262, "Server", "Skipping the default startup of database '%s' because the database belongs to an availability group (Group ID: %s). The database will be started by the availability group. This is an informational message only. No user action is required.", d.state.Name, d.state.Group)
+			in.log(35262, "Server",
+				"Skipping the default startup of database '%s' because the database belongs to an availability group "+
+					"(Group ID: %s). The database will be started by the availability group. "+
+					"This is an informational message only. No user action is required.", d.state.Name, d.state.Group)
 			continue
 		}
 		in.log(0, "Server", "Starting up database '%s'.", d.state.Name)
@@ -152,7 +169,8 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 		g.start()
 	}
 	in.startAgent()
-	in.log(0, "Server", "SQL Server is now ready for client connections. This is an informational message; no user action is required.")
+	in.log(0, "Server",
+		"SQL Server is now ready for client connections. This is an informational message; no user action is required.")
 	return in
 }
 
@@ -163,13 +181,45 @@ func ProductYear(major int) string {
 
 // initialise makes the system databases and the fixed principals.
 func (in *Instance) initialise() {
-	st := &ServerState{ServerName: in.cfg.ServerName, Seed: in.rnd.next(), Starts: 1, NextDatabase: MSDBID + 1, NextPrincipal: 300, NextCert: 256, NextBackup: 1, Agent: newAgent(), MachineKey: in.cfg.MachineKey}
-	sa := &Principal{PrincipalRow: PrincipalRow{ID: 1, Name: "sa", SID: []byte{1}, Type: "S", TypeDesc: "SQL_LOGIN", CreateDate: in.started, ModifyDate: in.started,
-		DefaultDatabase: "master", DefaultLanguage: defaultLanguage, PolicyChecked: true}}
-	sa.PasswordHash = in.NewPasswordHash(in.cfg.SAPassword) // of the template's build: old enough to be changed under any policy
+	st := &ServerState{
+		ServerName:    in.cfg.ServerName,
+		Seed:          in.rnd.next(),
+		Starts:        1,
+		NextDatabase:  MSDBID + 1,
+		NextPrincipal: 300,
+		NextCert:      256,
+		NextBackup:    1,
+		Agent:         newAgent(),
+		MachineKey:    in.cfg.MachineKey,
+	}
+	sa := &Principal{
+		PrincipalRow: PrincipalRow{
+			ID:              1,
+			Name:            "sa",
+			SID:             []byte{1},
+			Type:            "S",
+			TypeDesc:        "SQL_LOGIN",
+			CreateDate:      in.started,
+			ModifyDate:      in.started,
+			DefaultDatabase: "master",
+			DefaultLanguage: defaultLanguage,
+			PolicyChecked:   true,
+		},
+	}
+	// of the template's build: old enough to be changed under any policy
+	sa.PasswordHash = in.NewPasswordHash(in.cfg.SAPassword)
 	in.accept(sa.PasswordHash, in.cfg.SAPassword)
 	st.Principals = append(st.Principals, sa)
-	public := PrincipalRow{ID: publicRole, Name: "public", SID: []byte{2}, Type: "R", TypeDesc: "SERVER_ROLE", CreateDate: in.started, ModifyDate: in.started, OwnerID: 1}
+	public := PrincipalRow{
+		ID:         publicRole,
+		Name:       "public",
+		SID:        []byte{2},
+		Type:       "R",
+		TypeDesc:   "SERVER_ROLE",
+		CreateDate: in.started,
+		ModifyDate: in.started,
+		OwnerID:    1,
+	}
 	st.Principals = append(st.Principals, &Principal{PrincipalRow: public})
 	for i, r := range fixedServerRoles(in.cfg.Major) {
 		row := public
@@ -179,13 +229,27 @@ func (in *Instance) initialise() {
 		row.IsFixedRole = true
 		st.Principals = append(st.Principals, &Principal{PrincipalRow: row})
 	}
-	st.Permissions = []*Permission{{Class: ClassServer, Name: "CONNECT SQL", Grantee: 1, Grantor: 1}, {Class: ClassServer, Name: "VIEW ANY DATABASE", Grantee: publicRole, Grantor: 1}}
+	st.Permissions = []*Permission{
+		{Class: ClassServer, Name: "CONNECT SQL", Grantee: 1, Grantor: 1},
+		{Class: ClassServer, Name: "VIEW ANY DATABASE", Grantee: publicRole, Grantor: 1},
+	}
 	in.srv = st
 	in.persist(PutServer{State: st})
 	for i, n := range []string{"master", "tempdb", "model", "msdb"} {
-		d := &DatabaseState{ID: DatabaseID(i + 1), Name: n, GUID: in.rnd.guid(), Owner: sa.SID, Created: in.started, Recovery: RecoverySimple,
-			Collation: in.cfg.Collation, Compatibility: in.cfg.Major * 10, DataName: n, LogName: n + "log",
-			DataPath: in.cfg.DataPath + "/" + n + ".mdf", LogPath: in.cfg.LogPath + "/" + n + "log.ldf"}
+		d := &DatabaseState{
+			ID:            DatabaseID(i + 1),
+			Name:          n,
+			GUID:          in.rnd.guid(),
+			Owner:         sa.SID,
+			Created:       in.started,
+			Recovery:      RecoverySimple,
+			Collation:     in.cfg.Collation,
+			Compatibility: in.cfg.Major * 10,
+			DataName:      n,
+			LogName:       n + "log",
+			DataPath:      in.cfg.DataPath + "/" + n + ".mdf",
+			LogPath:       in.cfg.LogPath + "/" + n + "log.ldf",
+		}
 		d.Family = d.GUID
 		if n == "model" {
 			d.Recovery = RecoveryFull
@@ -216,7 +280,13 @@ func (in *Instance) load(disk *Disk) {
 		if dd.Image == nil {
 			continue
 		}
-		d := &database{state: dd.State, image: dd.Image, log: slices.Clone(dd.Log), content: contentOf(dd.Image), applied: dd.Image.LSN}
+		d := &database{
+			state:   dd.State,
+			image:   dd.Image,
+			log:     slices.Clone(dd.Log),
+			content: contentOf(dd.Image),
+			applied: dd.Image.LSN,
+		}
 		d.suspendedAtStart = dd.State.Suspended
 		d.recount()
 		d.redo(d.end)

@@ -15,18 +15,31 @@ type join struct {
 }
 
 func joinFailed(name string, inner *Error) error {
-	return Errors{inner, msg(41158, 16, 3, "Failed to join local availability replica to availability group '%s'.  The operation encountered SQL Server error %d and has been rolled back.  Check the SQL Server error log for more details.  When the cause of the error has been resolved, retry the ALTER AVAILABILITY GROUP JOIN command.", name, inner.Number)}
+	return Errors{
+		inner,
+		msg(41158, 16, 3,
+			"Failed to join local availability replica to availability group '%s'.  The operation encountered SQL "+
+				"Server error %d and has been rolled back.  Check the SQL Server error log for more details.  When "+
+				"the cause of the error has been resolved, retry the ALTER AVAILABILITY GROUP JOIN command.",
+			name, inner.Number),
+	}
 }
 
 // JoinAvailabilityGroup is JOIN; clusterType nil means that the option was not given (FG 1.5).
-func (in *Instance) JoinAvailabilityGroup(now time.Time, id SessionID, name string, clusterType *ClusterType) (WaitID, error) {
+func (in *Instance) JoinAvailabilityGroup(
+	now time.Time,
+	id SessionID,
+	name string,
+	clusterType *ClusterType,
+) (WaitID, error) {
 	in.begin(now)
 	s := in.session(id)
 	if err := in.groupStatement(s); err != nil {
 		return 0, err
 	}
 	if !in.mayMakeGroup(s) {
-		return 0, msg(15151, 16, 1, "Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
+		return 0, msg(15151, 16, 1,
+			"Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
 	}
 	g := in.groupByName(name)
 	if g != nil && !g.dropped {
@@ -49,11 +62,14 @@ func (in *Instance) JoinAvailabilityGroup(now time.Time, id SessionID, name stri
 	// pauses for up to two minutes, and JOIN does not wait for that.
 	j.timer = in.after(linkWait, func() {
 		if !in.linkedToPrimary(name) {
-			refuse(msg(35250, 16, 7, "The connection to the primary replica is not active.  The command cannot be processed."))
+			refuse(msg(35250, 16, 7,
+				"The connection to the primary replica is not active.  The command cannot be processed."))
 			return
 		}
 		j.timer = in.after(in.cfg.Timings.JoinWait, func() {
-			refuse(msg(47106, 16, 1, "Cannot join availability group '%s'. The operation timed out while fetching the configuration from the primary replica.", name))
+			refuse(msg(47106, 16, 1,
+				"Cannot join availability group '%s'. The operation timed out while fetching the configuration from "+
+					"the primary replica.", name))
 		})
 	})
 	for _, l := range in.links {
@@ -66,7 +82,10 @@ func (in *Instance) JoinAvailabilityGroup(now time.Time, id SessionID, name stri
 }
 
 func uninitialised(group GUID) *Error {
-	return msg(41180, 16, 1, "Attempt to access non-existent or uninitialized availability group with ID '%s'.  This is usually an internal condition, such as the availability group is being dropped or the local WSFC node has lost quorum. In such cases, and no user action is required.", group)
+	return msg(41180, 16, 1,
+		"Attempt to access non-existent or uninitialized availability group with ID '%s'.  This is usually an "+
+			"internal condition, such as the availability group is being dropped or the local WSFC node has lost "+
+			"quorum. In such cases, and no user action is required.", group)
 }
 
 // linkWait is how long JOIN waits for a primary to connect.
@@ -75,7 +94,10 @@ const linkWait = 5 * time.Second
 // linkedToPrimary tells whether a primary of the group has connected.
 func (in *Instance) linkedToPrimary(name string) bool {
 	return slices.ContainsFunc(in.links, func(l *link) bool {
-		return l.ready() && slices.ContainsFunc(l.groups, func(st GroupStatus) bool { return st.Role == RolePrimary && equalName(st.Name, name) })
+		return l.ready() &&
+			slices.ContainsFunc(l.groups, func(st GroupStatus) bool {
+				return st.Role == RolePrimary && equalName(st.Name, name)
+			})
 	})
 }
 
@@ -88,7 +110,12 @@ func (in *Instance) mayMakeGroup(s *session) bool {
 }
 
 func exists(name string) *Error {
-	return msg(41106, 16, 1, "Cannot create an availability replica for availability group '%s'.  An availability replica of the specified availability group already exists on this instance of SQL Server.  Verify that the specified availability group name is correct and unique, then retry the operation.  To remove or join the existing availability replica, run DROP AVAILABILITY GROUP or ALTER AVAILABILITY GROUP JOIN command.", name)
+	return msg(41106, 16, 1,
+		"Cannot create an availability replica for availability group '%s'.  An availability replica of the "+
+			"specified availability group already exists on this instance of SQL Server.  Verify that the specified "+
+			"availability group name is correct and unique, then retry the operation.  To remove or join the "+
+			"existing availability replica, run DROP AVAILABILITY GROUP or ALTER AVAILABILITY GROUP JOIN command.",
+		name)
 }
 
 func (in *Instance) dropJoin(j *join) {
@@ -127,7 +154,10 @@ func (in *Instance) joinRequested(l *link, r JoinRequest) {
 	case g.st.Config.replicaOn(r.Server) == nil:
 		return
 	case given != g.st.Config.ClusterType:
-		reply.Err = msg(47100, 16, 1, "The cluster type of availability group '%s' doesn't match its primary configuration. Verify that the specified availability group cluster type is correct, then retry the operation.", r.Group)
+		reply.Err = msg(47100, 16, 1,
+			"The cluster type of availability group '%s' doesn't match its primary configuration. "+
+				"Verify that the specified availability group cluster type is correct, then retry the operation.",
+			r.Group)
 	default:
 		reply.Config = g.st.Config
 		reply.Committed = g.committed.Sequence
@@ -170,7 +200,9 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 			}
 		}
 		g.broadcast()
-		if in.cfg.Readings.JoinRole == JoinSecondary || st.Config.ClusterType == ClusterNone || rep.Availability == ConfigurationOnly {
+		if in.cfg.Readings.JoinRole == JoinSecondary ||
+			st.Config.ClusterType == ClusterNone ||
+			rep.Availability == ConfigurationOnly {
 			g.want = true
 			for _, p := range g.peers {
 				g.consider(p)

@@ -70,7 +70,12 @@ func (t CertTemplate) X509() *x509.Certificate {
 	}
 	serial := new(big.Int).SetBytes(t.Serial[:])
 	serial.SetBit(serial, 127, 0)
-	return &x509.Certificate{SerialNumber: serial, Subject: name, NotBefore: t.Start, NotAfter: t.End,
-		KeyUsage:    x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
+	return &x509.Certificate{
+		SerialNumber: serial,
+		Subject:      name,
+		NotBefore:    t.Start,
+		NotAfter:     t.End,
+		KeyUsage:     x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment,
+		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
 }

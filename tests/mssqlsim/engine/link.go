@@ -175,15 +175,20 @@ func (in *Instance) refusePeer(der []byte) *Error {
 	}
 	switch {
 	case c == nil:
-		return fail(89, "The certificate used by the peer does not match the certificate in MASTER database with same issuer name and serial number.")
+		return fail(89,
+			"The certificate used by the peer does not match the certificate in MASTER database with same issuer "+
+				"name and serial number.")
 	case now.Before(c.Start) || now.After(c.End):
-		return fail(85, "The certificate used by the peer is invalid due to the following reason: it is not in its period of validity.")
+		return fail(85,
+			"The certificate used by the peer is invalid due to the following reason: "+
+				"it is not in its period of validity.")
 	}
 	for _, p := range in.srv.Principals {
 		if p.Type == "R" || (p.IsDisabled && p.Type != "C") {
 			continue
 		}
-		if (in.cfg.Readings.PeerIsItsLogin && p.Certificate != c.ID) || (!in.cfg.Readings.PeerIsItsLogin && !in.ownsCertificate(p, c)) {
+		if (in.cfg.Readings.PeerIsItsLogin && p.Certificate != c.ID) ||
+			(!in.cfg.Readings.PeerIsItsLogin && !in.ownsCertificate(p, c)) {
 			continue
 		}
 		if p.ID == 1 || in.memberOf(p.ID, sysadminRole) || (p.ID == e.Owner && c.Owner != 1) {
@@ -193,7 +198,10 @@ func (in *Instance) refusePeer(der []byte) *Error {
 		granted := false
 		denied := false
 		for _, x := range in.srv.Permissions {
-			if x.Class == ClassEndpoint && x.Object == foldName(e.Name) && (x.Name == "CONNECT" || x.Name == "CONTROL") && in.srv.appliesTo(x, p.ID) {
+			if x.Class == ClassEndpoint &&
+				x.Object == foldName(e.Name) &&
+				(x.Name == "CONNECT" || x.Name == "CONTROL") &&
+				in.srv.appliesTo(x, p.ID) {
 				granted = granted || x.Verb == Grant
 				denied = denied || x.Verb == Deny
 			}
@@ -299,7 +307,10 @@ func (in *Instance) watch(l *link) {
 			l.dead = in.at(due, dead)
 			return
 		}
-		in.log(35206, "Server", "A connection timeout has occurred on a previously established connection to availability replica '%s'.  Either a networking or a firewall issue exists or the availability replica has transitioned to the resolving role.", orText(l.server, l.url))
+		in.log(35206, "Server",
+			"A connection timeout has occurred on a previously established connection to availability replica '%s'.  "+
+				"Either a networking or a firewall issue exists or the availability replica has transitioned to the "+
+				"resolving role.", orText(l.server, l.url))
 		in.closeLink(l, 10060, "the session time-out has expired")
 	}
 	l.alive = in.after(t/3, alive)

@@ -11,8 +11,8 @@ type LoadSpec struct {
 	Rate, Seconds int64
 	// Open makes all of it one transaction, which commits at the end.
 	Open bool
-	// Modifies is how many bytes of existing pages it changes each second for the first time since the full backup. With 0, the
-	// database grows by Rate instead.
+	// Modifies is how many bytes of existing pages it changes each second for the first time since the full backup.
+	// With 0, the database grows by Rate instead.
 	Modifies int64
 	// Every is the seconds between two records; 0 is one.
 	Every int64
@@ -37,11 +37,13 @@ func (in *Instance) Load(now time.Time, id SessionID, l LoadSpec) error {
 	d := in.databaseByName(l.Database)
 	switch {
 	case !in.isSysadmin(s):
-		return msg(229, 14, 5, "The EXECUTE permission was denied on the object 'load', database 'mssqlsim', schema 'dbo'.")
+		return msg(229, 14, 5,
+			"The EXECUTE permission was denied on the object 'load', database 'mssqlsim', schema 'dbo'.")
 	case d == nil:
 		return in.enter(s, d, l.Database)
 	case l.Rate < 1 || l.Rate > maxLoadRate || l.Seconds < 0:
-		return msg(50000, 16, 1, "mssqlsim.load needs a @rate from 1 to %d, and @seconds of 0 or more.", int64(maxLoadRate))
+		return msg(50000, 16, 1, "mssqlsim.load needs a @rate from 1 to %d, and @seconds of 0 or more.",
+			int64(maxLoadRate))
 	}
 	if err := in.usable(s, d, true); err != nil {
 		return err
@@ -105,7 +107,14 @@ func (in *Instance) declare(d *database, bytes, open, modifies int64) {
 		in.setState(d, func(st *DatabaseState) { st.Uncommitted = open })
 	}
 	in.markRedoStart(d)
-	in.harden(d, &LogRecord{LSN: d.next, Time: in.wall(), Bytes: int(bytes), Declared: true, Open: open, Modifies: modifies})
+	in.harden(d, &LogRecord{
+		LSN:      d.next,
+		Time:     in.wall(),
+		Bytes:    int(bytes),
+		Declared: true,
+		Open:     open,
+		Modifies: modifies,
+	})
 	if len(d.commits) == 0 {
 		d.redo(d.end)
 	}

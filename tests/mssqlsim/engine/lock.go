@@ -79,7 +79,9 @@ func (in *Instance) LockTable(now time.Time, id SessionID, db DatabaseID, table 
 	s := in.session(id)
 	d := in.databaseOf(s, db)
 	if s.txn == nil || d == nil {
-		return 0, msg(1204, 19, 4, "The instance of the SQL Server Database Engine cannot obtain a LOCK resource at this time: there is no transaction.")
+		return 0, msg(1204, 19, 4,
+			"The instance of the SQL Server Database Engine cannot obtain a LOCK resource at this time: "+
+				"there is no transaction.")
 	}
 	t := d.locks.get(table)
 	if h := t.held(s.txn); h != nil && h.mode >= m {
@@ -92,7 +94,9 @@ func (in *Instance) LockTable(now time.Time, id SessionID, db DatabaseID, table 
 	if in.wouldDeadlock(s.txn, t, m) {
 		in.rollback(s)
 		in.done.deadlocks++
-		return 0, msg(1205, 13, 51, "Transaction (Process ID %d) was deadlocked on lock resources with another process and has been chosen as the deadlock victim. Rerun the transaction.", s.id)
+		return 0, msg(1205, 13, 51,
+			"Transaction (Process ID %d) was deadlocked on lock resources with another process and has been chosen "+
+				"as the deadlock victim. Rerun the transaction.", s.id)
 	}
 	r := &lockRequest{txn: s.txn, mode: m}
 	kind := "LCK_M_X"

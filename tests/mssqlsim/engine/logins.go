@@ -41,7 +41,8 @@ func (in *Instance) mayAlterLogin(s *session, p *Principal) bool {
 }
 
 func cannot(verb, kind, name string) error {
-	return msg(15151, 16, 1, "Cannot %s the %s '%s', because it does not exist or you do not have permission.", verb, kind, name)
+	return msg(15151, 16, 1, "Cannot %s the %s '%s', because it does not exist or you do not have permission.",
+		verb, kind, name)
 }
 
 func notPermitted() error {
@@ -60,8 +61,17 @@ func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error 
 	if st.principal(l.Name) != nil {
 		return msg(15025, 16, 1, "The server principal '%s' already exists.", l.Name)
 	}
-	p := &Principal{PrincipalRow: PrincipalRow{Name: l.Name, Type: "S", TypeDesc: "SQL_LOGIN", CreateDate: in.wall(), ModifyDate: in.wall(),
-		DefaultDatabase: "master", DefaultLanguage: defaultLanguage}}
+	p := &Principal{
+		PrincipalRow: PrincipalRow{
+			Name:            l.Name,
+			Type:            "S",
+			TypeDesc:        "SQL_LOGIN",
+			CreateDate:      in.wall(),
+			ModifyDate:      in.wall(),
+			DefaultDatabase: "master",
+			DefaultLanguage: defaultLanguage,
+		},
+	}
 	switch {
 	case l.Certificate != nil:
 		c := in.certificate(*l.Certificate)
@@ -112,7 +122,12 @@ func (in *Instance) lookUp(p *Principal, entra bool) error {
 	if in.cfg.Directory != nil {
 		p.SID, p.Type = in.cfg.Directory(p.Name)
 	}
-	p.TypeDesc = map[string]string{"U": "WINDOWS_LOGIN", "G": "WINDOWS_GROUP", "E": "EXTERNAL_LOGIN", "X": "EXTERNAL_GROUP"}[p.Type]
+	p.TypeDesc = map[string]string{
+		"U": "WINDOWS_LOGIN",
+		"G": "WINDOWS_GROUP",
+		"E": "EXTERNAL_LOGIN",
+		"X": "EXTERNAL_GROUP",
+	}[p.Type]
 	switch {
 	case p.SID != nil:
 		return nil
@@ -135,7 +150,9 @@ func (in *Instance) loginDefaults(p *Principal, l LoginSpec) error {
 	if l.DefaultDatabase != nil {
 		d := in.databaseByName(*l.DefaultDatabase)
 		if d == nil {
-			return msg(15010, 16, 1, "The database '%s' does not exist. Supply a valid database name. To see available databases, use sys.databases.", *l.DefaultDatabase)
+			return msg(15010, 16, 1,
+				"The database '%s' does not exist. Supply a valid database name. To see available databases, "+
+					"use sys.databases.", *l.DefaultDatabase)
 		}
 		p.DefaultDatabase = d.state.Name
 	}
@@ -164,7 +181,8 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 	case l.MustChange && !p.ExpirationChecked:
 		return msg(15099, 16, 1, "The MUST_CHANGE option cannot be used when CHECK_EXPIRATION is OFF.")
 	case pending && !p.ExpirationChecked:
-		return msg(15128, 16, 1, "The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON.")
+		return msg(15128, 16, 1,
+			"The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON.")
 	}
 	switch {
 	case l.PasswordHash != nil:
@@ -177,7 +195,9 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 		p.PasswordHash = l.PasswordHash
 	case l.Password != nil:
 		if len([]rune(*l.Password)) > longestPassword {
-			return msg(15156, 16, 1, "The password that you specified is too long. The password should have no more than %d characters.", longestPassword)
+			return msg(15156, 16, 1,
+				"The password that you specified is too long. The password should have no more than %d characters.",
+				longestPassword)
 		}
 		if p.PolicyChecked {
 			if err := weakPassword(*l.Password); err != nil {
@@ -188,7 +208,8 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 				case in.cfg.PasswordHistory > 0 && in.passwordIs(old, *l.Password):
 					return msg(15115, 16, 1, "Password validation failed. The password cannot be used at this time.")
 				case in.wall().Sub(old.PasswordSet) < in.cfg.PasswordMinAge:
-					return msg(15114, 16, 1, "Password validation failed. The password for the user is too recent to change.")
+					return msg(15114, 16, 1,
+						"Password validation failed. The password for the user is too recent to change.")
 				}
 			}
 		}
@@ -212,7 +233,13 @@ func (in *Instance) AlterLogin(now time.Time, id SessionID, l LoginSpec) error {
 		return cannot("alter", "login", l.Name)
 	}
 	// Everybody may give his own login another password, language and database.
-	own := old.ID == s.login && l.Disabled == nil && l.NewName == nil && l.CheckPolicy == nil && l.CheckExpiration == nil && !l.MustChange && l.PasswordHash == nil &&
+	own := old.ID == s.login &&
+		l.Disabled == nil &&
+		l.NewName == nil &&
+		l.CheckPolicy == nil &&
+		l.CheckExpiration == nil &&
+		!l.MustChange &&
+		l.PasswordHash == nil &&
 		(l.Password == nil || l.OldPassword != nil)
 	if (!own && !in.mayAlterLogin(s, old)) || (l.OldPassword != nil && !in.passwordIs(old, *l.OldPassword)) {
 		return cannot("alter", "login", l.Name)
@@ -261,7 +288,9 @@ func (in *Instance) DropLogin(now time.Time, id SessionID, name string) error {
 	}
 	for _, d := range in.dbs {
 		if string(d.state.Owner) == string(p.SID) {
-			return msg(15174, 16, 1, "Login '%s' owns one or more database(s). Change the owner of the database(s) before dropping the login.", name)
+			return msg(15174, 16, 1,
+				"Login '%s' owns one or more database(s). "+
+					"Change the owner of the database(s) before dropping the login.", name)
 		}
 	}
 	jobs := 0
@@ -271,14 +300,18 @@ func (in *Instance) DropLogin(now time.Time, id SessionID, name string) error {
 		}
 	}
 	if jobs > 0 {
-		return msg(15170, 16, 1, "This login is the owner of %d job(s). You must delete or reassign these jobs before the login can be dropped.", jobs)
+		return msg(15170, 16, 1,
+			"This login is the owner of %d job(s). You must delete or reassign these jobs before the login "+
+				"can be dropped.", jobs)
 	}
 	if what := in.owned(s, st, p.ID); what != "" {
 		return msg(15141, 16, 1, "The server principal owns one or more %s(s) and cannot be dropped.", what)
 	}
 	for _, x := range st.Permissions {
 		if x.Grantor == p.ID && x.Grantee != p.ID {
-			return msg(15173, 16, 1, "Server principal '%s' has granted one or more permission(s). Revoke the permission(s) before dropping the server principal.", name)
+			return msg(15173, 16, 1,
+				"Server principal '%s' has granted one or more permission(s). "+
+					"Revoke the permission(s) before dropping the server principal.", name)
 		}
 	}
 	in.changeSecurity(s, func(st *ServerState) { st.dropPrincipal(p.ID) })
@@ -305,7 +338,12 @@ func (in *Instance) owned(s *session, st *ServerState, id PrincipalID) string {
 
 // seesLogin tells whether the session may see a login's metadata.
 func (in *Instance) seesLogin(s *session, p *Principal) bool {
-	return p.Type == "R" || p.ID == 1 || p.ID == s.login || in.can(s, "VIEW ANY SECURITY DEFINITION") || in.can(s, "VIEW ANY DEFINITION") || in.can(s, "ALTER ANY LOGIN") ||
+	return p.Type == "R" ||
+		p.ID == 1 ||
+		p.ID == s.login ||
+		in.can(s, "VIEW ANY SECURITY DEFINITION") ||
+		in.can(s, "VIEW ANY DEFINITION") ||
+		in.can(s, "ALTER ANY LOGIN") ||
 		in.canOn(s, ClassLogin, principalKey(p.ID), "VIEW DEFINITION", "ALTER")
 }
 

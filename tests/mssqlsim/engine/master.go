@@ -4,10 +4,15 @@ package engine
 // anything but a full backup of master.
 func (in *Instance) checkMaster(r RestoreSpec) error {
 	if !in.cfg.SingleUser {
-		return msg(3108, 16, 1, "To restore the master database, the server must be running in single-user mode. For information on starting in single-user mode, see \"How to: Start an Instance of SQL Server (sqlservr.exe)\" in Books Online.")
+		return msg(3108, 16, 1,
+			"To restore the master database, the server must be running in single-user mode. "+
+				"For information on starting in single-user mode, see \"How to: "+
+				"Start an Instance of SQL Server (sqlservr.exe)\" in Books Online.")
 	}
 	if r.Kind != BackupFull || len(r.Devices) == 0 {
-		return msg(3109, 16, 1, "Master can only be restored and fully recovered in a single step using a full database backup. Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
+		return msg(3109, 16, 1,
+			"Master can only be restored and fully recovered in a single step using a full database backup. "+
+				"Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
 	}
 	return nil
 }
@@ -16,7 +21,9 @@ func (in *Instance) checkMaster(r RestoreSpec) error {
 // settings. Jobs lie in msdb, and stay. The server stops itself afterwards.
 func (in *Instance) restoreMaster(d *database, f *backupBody, r RestoreSpec) error {
 	if f.Server == nil || f.Image == nil || r.NoRecovery || r.StopAt != nil {
-		return msg(3109, 16, 1, "Master can only be restored and fully recovered in a single step using a full database backup. Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
+		return msg(3109, 16, 1,
+			"Master can only be restored and fully recovered in a single step using a full database backup. "+
+				"Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
 	}
 	state := *d.state
 	in.uninstall(d)

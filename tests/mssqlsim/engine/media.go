@@ -100,7 +100,8 @@ func cutJSON[T MediaLabel | BackupSetRow](b []byte, kind string, v *T) (rest []b
 }
 
 func malformed(device string) *Error {
-	return msg(3241, 16, 0, "The media family on device '%s' is incorrectly formed. SQL Server cannot process this media family.", device)
+	return msg(3241, 16, 0,
+		"The media family on device '%s' is incorrectly formed. SQL Server cannot process this media family.", device)
 }
 
 // ReadMedia reads the label and the headers of a device: 3254 if it is empty, 3241 if it holds no backup. A body
@@ -134,11 +135,14 @@ func ReadMedia(dev Device) (*Media, error) {
 // Set is the set at a position, counted from 1: 3287 if there is none, 3256 if its backup was interrupted.
 func (m *Media) Set(position int) (*MediaSet, error) {
 	if position < 1 || position > len(m.Sets) {
-		return nil, msg(3287, 16, 1, "The file ID %d on device '%s' is incorrectly formed and can not be read.", position, m.Name)
+		return nil, msg(3287, 16, 1, "The file ID %d on device '%s' is incorrectly formed and can not be read.",
+			position, m.Name)
 	}
 	set := &m.Sets[position-1]
 	if set.Header.Incomplete {
-		return nil, msg(3256, 16, 1, "The backup set on device '%s' was terminated while it was being created and is incomplete. RESTORE sequence is terminated abnormally.", m.Name)
+		return nil, msg(3256, 16, 1,
+			"The backup set on device '%s' was terminated while it was being created and is incomplete. "+
+				"RESTORE sequence is terminated abnormally.", m.Name)
 	}
 	return set, nil
 }
@@ -166,11 +170,16 @@ func readFamilies(devices []Device) ([]*Media, error) {
 		}
 		switch n := m.Label.Family; {
 		case m.Label.ID != first.Label.ID:
-			return nil, msg(3230, 16, 1, "The media families on devices '%s' and '%s' are not part of the same media set.", first.Name, m.Name)
+			return nil, msg(3230, 16, 1,
+				"The media families on devices '%s' and '%s' are not part of the same media set.", first.Name, m.Name)
 		case m.Label.Families > len(devices):
-			return nil, msg(3132, 16, 1, "The media set has %d media families but only %d are provided. All members must be provided.", m.Label.Families, len(devices))
+			return nil, msg(3132, 16, 1,
+				"The media set has %d media families but only %d are provided. All members must be provided.",
+				m.Label.Families, len(devices))
 		case n < 1 || n > len(l) || l[n-1] != nil:
-			return nil, msg(3227, 16, 1, "The backup media on \"%s\" is part of media family %d which has already been processed. Ensure that backup devices are correctly specified.", m.Name, n)
+			return nil, msg(3227, 16, 1,
+				"The backup media on \"%s\" is part of media family %d which has already been processed. "+
+					"Ensure that backup devices are correctly specified.", m.Name, n)
 		}
 		l[m.Label.Family-1] = m
 	}
@@ -194,7 +203,10 @@ func readBody(families []*Media, position int, damaged error) (*backupBody, erro
 	}
 	var b backupBody
 	data := families[0].Sets[position-1].Header.Type != typeLog
-	if json.Unmarshal(bytes.Join(parts, nil), &b) != nil || b.State == nil || data != (b.Image != nil) || len(b.Offsets) != len(b.Log) {
+	if json.Unmarshal(bytes.Join(parts, nil), &b) != nil ||
+		b.State == nil ||
+		data != (b.Image != nil) ||
+		len(b.Offsets) != len(b.Log) {
 		return nil, malformed(families[0].Name)
 	}
 	return &b, nil
@@ -207,7 +219,13 @@ func (t *Transfer) Open(devices []Device) ([][]byte, error) {
 	b := t.backup
 	b.kept = make([][]byte, len(devices))
 	for i, dev := range devices {
-		label := MediaLabel{ID: b.set.MediaGUID, Family: i + 1, Families: len(devices), Compression: b.set.Compression, Date: b.set.Start}
+		label := MediaLabel{
+			ID:          b.set.MediaGUID,
+			Family:      i + 1,
+			Families:    len(devices),
+			Compression: b.set.Compression,
+			Date:        b.set.Start,
+		}
 		if b.spec.Format || len(dev.Content) == 0 {
 			b.kept[i] = appendJSON(nil, frameLabel, label)
 			continue
@@ -244,11 +262,19 @@ func (b *backupRun) incomplete() [][]byte {
 func (b *backupRun) fits(m *Media, devices int) error {
 	switch c := b.spec.Compression; {
 	case m.Label.Families != devices:
-		return msg(3231, 16, 1, "The media loaded on \"%s\" is formatted to support %d media families, but %d media families are expected according to the backup device specification.", m.Name, m.Label.Families, devices)
+		return msg(3231, 16, 1,
+			"The media loaded on \"%s\" is formatted to support %d media families, but %d media families are "+
+				"expected according to the backup device specification.", m.Name, m.Label.Families, devices)
 	case c != nil && *c != (m.Label.Compression != ""):
-		return msg(3098, 16, 2, "The backup cannot be performed because 'COMPRESSION' was requested after the media was formatted with an incompatible structure. To append to this media set, either omit 'COMPRESSION' or specify the other setting. Alternatively, you can create a new media set by using WITH FORMAT in your BACKUP statement.")
+		return msg(3098, 16, 2,
+			"The backup cannot be performed because 'COMPRESSION' was requested after the media was formatted with "+
+				"an incompatible structure. To append to this media set, either omit 'COMPRESSION' or specify the "+
+				"other setting. Alternatively, you can create a new media set by using WITH FORMAT in your "+
+				"BACKUP statement.")
 	case b.spec.Certificate != "":
-		return msg(3095, 16, 1, "The backup cannot be performed because 'ENCRYPTION' was requested after the media was formatted with an incompatible structure. Create a new media set by using WITH FORMAT in your BACKUP statement.")
+		return msg(3095, 16, 1,
+			"The backup cannot be performed because 'ENCRYPTION' was requested after the media was formatted with an "+
+				"incompatible structure. Create a new media set by using WITH FORMAT in your BACKUP statement.")
 	}
 	return nil
 }
@@ -258,7 +284,9 @@ func (b *backupRun) write(body []byte) [][]byte {
 	out := make([][]byte, len(b.kept))
 	for i, kept := range b.kept {
 		share := body[len(body)*i/len(out) : len(body)*(i+1)/len(out)]
-		out[i] = appendFrame(appendFrame(appendJSON(bytes.Clone(kept), frameSet, b.set), frameBody, share), frameEnd, nil)
+		out[i] = appendFrame(
+			appendFrame(appendJSON(bytes.Clone(kept), frameSet, b.set), frameBody, share), frameEnd, nil,
+		)
 	}
 	return out
 }

@@ -10,8 +10,10 @@ const (
 	suspendRestart uint8 = 5
 )
 
-var suspendReasons = [...]string{"SUSPEND_FROM_USER", "SUSPEND_FROM_PARTNER", "SUSPEND_FROM_REDO", "SUSPEND_FROM_CAPTURE", "SUSPEND_FROM_APPLY",
-	"SUSPEND_FROM_RESTART", "SUSPEND_FROM_UNDO", "SUSPEND_FROM_REVALIDATION", "SUSPEND_FROM_XRF_UPDATE"}
+var suspendReasons = [...]string{
+	"SUSPEND_FROM_USER", "SUSPEND_FROM_PARTNER", "SUSPEND_FROM_REDO", "SUSPEND_FROM_CAPTURE", "SUSPEND_FROM_APPLY",
+	"SUSPEND_FROM_RESTART", "SUSPEND_FROM_UNDO", "SUSPEND_FROM_REVALIDATION", "SUSPEND_FROM_XRF_UPDATE",
+}
 
 // shownReason is suspend_reason of a suspended copy. Microsoft documents 5 for a database that was suspended
 // before it restarted, so a restart hides who suspended it.
@@ -69,7 +71,13 @@ func (m *member) detach() {
 }
 
 // SetDatabaseHADR is ALTER DATABASE … SET HADR (FG 4.8).
-func (in *Instance) SetDatabaseHADR(now time.Time, id SessionID, name string, a HADRAction, group string) (WaitID, error) {
+func (in *Instance) SetDatabaseHADR(
+	now time.Time,
+	id SessionID,
+	name string,
+	a HADRAction,
+	group string,
+) (WaitID, error) {
 	in.begin(now)
 	s := in.session(id)
 	if !in.cfg.HADR {
@@ -77,14 +85,19 @@ func (in *Instance) SetDatabaseHADR(now time.Time, id SessionID, name string, a 
 	}
 	d := in.databaseByName(name)
 	if d == nil || (!in.mayAlter(s, d) && !in.can(s, "ALTER ANY DATABASE")) {
-		return 0, msg(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
+		return 0, msg(5011, 14, 5,
+			"User does not have permission to alter database '%s', the database does not exist, "+
+				"or the database is not in a state that allows access checks.", name)
 	}
 	if a == HADRJoin {
 		return in.joinDatabase(s, d, name, group)
 	}
 	m := d.member
 	if m == nil {
-		return 0, msg(35242, 16, 16, "Cannot complete this ALTER DATABASE <database-name> SET HADR operation on database '%s'. The database is not joined to an availability group.  After the database has joined the availability group, retry the command.", name)
+		return 0, msg(35242, 16, 16,
+			"Cannot complete this ALTER DATABASE <database-name> SET HADR operation on database '%s'. "+
+				"The database is not joined to an availability group.  After the database has joined the "+
+				"availability group, retry the command.", name)
 	}
 	g := m.group
 	switch a {
@@ -96,7 +109,10 @@ func (in *Instance) SetDatabaseHADR(now time.Time, id SessionID, name string, a 
 		m.resume()
 	case HADROff:
 		if g.role == RolePrimary {
-			return 0, msg(35240, 16, 14, "Database '%s' cannot be joined to or unjoined from availability group '%s'. This operation is not supported on the primary replica of the availability group.", name, g.st.Config.Name)
+			return 0, msg(35240, 16, 14,
+				"Database '%s' cannot be joined to or unjoined from availability group '%s'. "+
+					"This operation is not supported on the primary replica of the availability group.",
+				name, g.st.Config.Name)
 		}
 		if up := g.upstream; up != nil && up.link != nil {
 			in.send(up.link, CopySuspended{Group: g.id(), DB: m.id, Reason: suspendUser})
@@ -115,10 +131,14 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 		return 0, msg(41131+2, 16, 1, "Availability group '%s' does not exist on this instance.", group)
 	}
 	if g.role == RolePrimary {
-		return 0, msg(35240, 16, 14, "Database '%s' cannot be joined to or unjoined from availability group '%s'. This operation is not supported on the primary replica of the availability group.", name, group)
+		return 0, msg(35240, 16, 14,
+			"Database '%s' cannot be joined to or unjoined from availability group '%s'. "+
+				"This operation is not supported on the primary replica of the availability group.", name, group)
 	}
 	if (d.member != nil && d.member.group == g) || in.faults.membership {
-		return 0, msg(41145, 10, 1, "Cannot join database '%s' to availability group '%s'.  The database has already joined the availability group.  This is an informational message.  No user action is required.", name, group)
+		return 0, msg(41145, 10, 1,
+			"Cannot join database '%s' to availability group '%s'.  The database has already joined the availability "+
+				"group.  This is an informational message.  No user action is required.", name, group)
 	}
 	var m *member
 	for _, x := range g.members {
@@ -128,16 +148,25 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 	}
 	switch {
 	case m == nil:
-		return 0, msg(41148, 16, 1, "Cannot add or join database '%s' to availability group '%s'.  The database does not exist in the availability group configuration.", name, group)
+		return 0, msg(41148, 16, 1,
+			"Cannot add or join database '%s' to availability group '%s'.  The database does not exist in the "+
+				"availability group configuration.", name, group)
 	case m.awaitsMaster():
-		return 0, msg(47148, 16, 1, "Database '%s' cannot join contained availability group '%s' before the group's master has.", name, group)
+		return 0, msg(47148, 16, 1,
+			"Database '%s' cannot join contained availability group '%s' before the group's master has.", name, group)
 	case !g.attached:
-		return 0, msg(35250, 16, 7, "The connection to the primary replica is not active.  The command cannot be processed.")
+		return 0, msg(35250, 16, 7,
+			"The connection to the primary replica is not active.  The command cannot be processed.")
 	case !d.state.Restoring || in.leftOnline(d):
-		return 0, msg(1464, 16, 1, "Database \"%s\" is not in a restoring state, which is required for a mirror database or secondary database. The remote database must be restored using WITH NORECOVERY.", name)
+		return 0, msg(1464, 16, 1,
+			"Database \"%s\" is not in a restoring state, which is required for a mirror database or secondary "+
+				"database. The remote database must be restored using WITH NORECOVERY.", name)
 	}
 	if d.state.Interrupted || d.busy(anyTransfer) {
-		return 0, msg(1408, 16, 0, "The remote copy of database \"%s\" is not recovered far enough to enable database mirroring or to join it to the availability group. You need to apply missing log records to the remote database by restoring the current log backups from the principal/primary database.", name)
+		return 0, msg(1408, 16, 0,
+			"The remote copy of database \"%s\" is not recovered far enough to enable database mirroring or to join "+
+				"it to the availability group. You need to apply missing log records to the remote database by "+
+				"restoring the current log backups from the principal/primary database.", name)
 	}
 	if in.faults.logTaken {
 		return 0, lacksLog(name)
@@ -150,14 +179,17 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 	w := in.newWait(s, "HADR_DB_COMMAND", nil)
 	m.joins = w
 	in.after(linkWait, func() {
-		in.complete(w, msg(35250, 16, 7, "The connection to the primary replica is not active.  The command cannot be processed."))
+		in.complete(w,
+			msg(35250, 16, 7, "The connection to the primary replica is not active.  The command cannot be processed."))
 	})
 	m.take(d)
 	return w.id, nil
 }
 
 func lacksLog(name string) *Error {
-	return msg(1412, 16, 0, "The remote copy of database \"%s\" has not been rolled forward to a point in time that is encompassed in the local copy of the database log.", name)
+	return msg(1412, 16, 0,
+		"The remote copy of database \"%s\" has not been rolled forward to a point in time that is encompassed in "+
+			"the local copy of the database log.", name)
 }
 
 // judged ends a JOIN of a copy with the primary's answer: one that is refused stays out.
@@ -169,7 +201,10 @@ func (m *member) judged(pl Plan) {
 		m.leave()
 		m.broken, err = false, lacksLog(m.name)
 		if pl.BreaksChain {
-			err = msg(1478, 16, 0, "The mirror database, \"%s\", has insufficient transaction log data to preserve the log backup chain of the principal database.  This may happen if a log backup from the principal database has not been taken or has not been restored on the mirror database.", m.name)
+			err = msg(1478, 16, 0,
+				"The mirror database, \"%s\", has insufficient transaction log data to preserve the log backup chain "+
+					"of the principal database.  This may happen if a log backup from the principal database has not "+
+					"been taken or has not been restored on the mirror database.", m.name)
 		}
 	}
 	m.joining = false
@@ -204,7 +239,11 @@ func (m *member) suspend(reason uint8) {
 		st.Suspended = true
 		st.Suspend = reason
 	})
-	in.log(35264, "Server", "Always On Availability Groups data movement for database '%s' has been suspended for the following reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, you will need to resume the database manually.", m.name, suspendText(reason), reason, suspendReasons[reason])
+	in.log(35264, "Server",
+		"Always On Availability Groups data movement for database '%s' has been suspended for the following reason: "+
+			"\"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, "+
+			"you will need to resume the database manually.",
+		m.name, suspendText(reason), reason, suspendReasons[reason])
 	if g.role != RolePrimary {
 		m.live = false
 		m.stopReverting()
@@ -251,7 +290,9 @@ func (m *member) resume() {
 			st.Suspended = false
 			st.Suspend = 0
 		})
-		in.log(35265, "Server", "Always On Availability Groups data movement for database '%s' has been resumed. This is an informational message only. No user action is required.", m.name)
+		in.log(35265, "Server",
+			"Always On Availability Groups data movement for database '%s' has been resumed. "+
+				"This is an informational message only. No user action is required.", m.name)
 	}
 	if g.role == RolePrimary {
 		i := m.index()
@@ -352,7 +393,9 @@ func (in *Instance) IsPreferredBackupReplica(database string) bool {
 				continue
 			}
 		}
-		if best == nil || r.BackupPriority > best.BackupPriority || (r.BackupPriority == best.BackupPriority && foldName(r.Server) < foldName(best.Server)) {
+		if best == nil ||
+			r.BackupPriority > best.BackupPriority ||
+			(r.BackupPriority == best.BackupPriority && foldName(r.Server) < foldName(best.Server)) {
 			best = r
 		}
 	}
@@ -390,13 +433,22 @@ func (m *member) seek() {
 	if !g.st.CreateAny {
 		if !m.granted {
 			m.granted = true
-			in.log(19506, "Server", "Automatic seeding of database '%s' in availability group '%s' failed because the availability group has not been granted permission to create databases. Use ALTER AVAILABILITY GROUP ... GRANT CREATE ANY DATABASE.", m.name, g.st.Config.Name)
+			in.log(19506, "Server",
+				"Automatic seeding of database '%s' in availability group '%s' failed because the availability group "+
+					"has not been granted permission to create databases. Use ALTER AVAILABILITY GROUP ... "+
+					"GRANT CREATE ANY DATABASE.", m.name, g.st.Config.Name)
 		}
 		m.failed = in.cfg.Readings.DeniedSeedingStays
 		return
 	}
 	if d := in.databaseByName(m.name); d != nil {
-		if d.state.Restoring && !d.state.Removed && d.member == nil && !in.faults.logTaken && !m.refused && !d.state.Interrupted && !d.busy(anyTransfer) {
+		if d.state.Restoring &&
+			!d.state.Removed &&
+			d.member == nil &&
+			!in.faults.logTaken &&
+			!m.refused &&
+			!d.state.Interrupted &&
+			!d.busy(anyTransfer) {
 			row := in.seedRow(m, g.upstream.id, false, in.rnd.guid())
 			row.CurrentState, row.CompletionTime = "COMPLETED", Some(in.wall())
 			m.take(d)
@@ -406,7 +458,10 @@ func (m *member) seek() {
 			m.conflict = true
 			row := in.seedRow(m, g.upstream.id, false, in.rnd.guid())
 			in.seedEnd(row, 223)
-			in.log(19496, "Server", "Automatic seeding of availability database '%s' in availability group '%s' failed with an unrecoverable error. Correct the problem, then issue an ALTER AVAILABILITY GROUP command to set SEEDING_MODE = AUTOMATIC on the replica to restart seeding.", m.name, g.st.Config.Name)
+			in.log(19496, "Server",
+				"Automatic seeding of availability database '%s' in availability group '%s' failed with an "+
+					"unrecoverable error. Correct the problem, then issue an ALTER AVAILABILITY GROUP command to set "+
+					"SEEDING_MODE = AUTOMATIC on the replica to restart seeding.", m.name, g.st.Config.Name)
 		}
 		return
 	}

@@ -55,7 +55,8 @@ func (in *Instance) PasswordMatches(hash []byte, password string) bool {
 	if len(hash) < hashHead+saltLength || hash[1] != 0 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(hash, HashPassword(hash[0], hash[hashHead:hashHead+saltLength], password, in.cfg.PasswordRounds)) == 1
+	return subtle.ConstantTimeCompare(hash,
+		HashPassword(hash[0], hash[hashHead:hashHead+saltLength], password, in.cfg.PasswordRounds)) == 1
 }
 
 // NewPasswordHash hashes a password as this server does (PWDENCRYPT).
@@ -129,9 +130,15 @@ func weakPassword(password string) error {
 	}
 	switch {
 	case len([]rune(password)) < shortest:
-		return msg(33062, 16, 1, "Password validation failed. The password does not meet SQL Server password policy requirements because it is too short. The password must be at least %d characters.", shortest)
+		return msg(33062, 16, 1,
+			"Password validation failed. The password does not meet SQL Server password policy requirements because "+
+				"it is too short. The password must be at least %d characters.", shortest)
 	case len(classes) < 3:
-		return msg(33064, 16, 2, "Password validation failed. The password does not meet SQL Server password policy requirements because it is not complex enough. The password must be at least %d characters long and contain characters from three of the following four sets: Uppercase letters, Lowercase letters, Base 10 digits, and Symbols.", shortest)
+		return msg(33064, 16, 2,
+			"Password validation failed. The password does not meet SQL Server password policy requirements because "+
+				"it is not complex enough. The password must be at least %d characters long and contain characters "+
+				"from three of the following four sets: Uppercase letters, Lowercase letters, "+
+				"Base 10 digits, and Symbols.", shortest)
 	}
 	return nil
 }

@@ -12,7 +12,12 @@ import (
 func TestPasswordHashesAreThoseOfRealServers(t *testing.T) {
 	t.Parallel()
 	server := func(rounds int) *engine.Instance {
-		return engine.Open(engine.Config{ServerName: "a", Major: 17, SAPassword: "Passw0rd!", PasswordRounds: rounds}, engine.NewDisk(), time.Unix(0, 0))
+		return engine.Open(engine.Config{
+			ServerName:     "a",
+			Major:          17,
+			SAPassword:     "Passw0rd!",
+			PasswordRounds: rounds,
+		}, engine.NewDisk(), time.Unix(0, 0))
 	}
 	in := server(engine.ProductRounds)
 	for name, text := range map[string]string{
@@ -28,7 +33,11 @@ func TestPasswordHashesAreThoseOfRealServers(t *testing.T) {
 		}
 	}
 	hash := in.NewPasswordHash("Passw0rd!")
-	if len(hash) != 70 || hash[0] != 3 || !in.PasswordMatches(hash, "Passw0rd!") || in.PasswordMatches(hash, "passw0rd!") || server(0).PasswordMatches(hash, "Passw0rd!") {
+	if len(hash) != 70 ||
+		hash[0] != 3 ||
+		!in.PasswordMatches(hash, "Passw0rd!") ||
+		in.PasswordMatches(hash, "passw0rd!") ||
+		server(0).PasswordMatches(hash, "Passw0rd!") {
 		t.Errorf("the format of 2025: %x", hash)
 	}
 }

@@ -10,10 +10,14 @@ import (
 // CONTROL SERVER).
 func serverPermission(name string) (implied []string, ok bool) {
 	switch name {
-	case "CONTROL SERVER", "ALTER ANY LOGIN", "ALTER ANY DATABASE", "ALTER ANY ENDPOINT", "ALTER ANY AVAILABILITY GROUP",
-		"ALTER ANY CREDENTIAL", "ALTER ANY CONNECTION", "ALTER ANY LINKED SERVER", "ALTER ANY SERVER ROLE", "ALTER ANY SERVER AUDIT",
-		"ALTER ANY EVENT SESSION", "ALTER SETTINGS", "ALTER RESOURCES", "ALTER TRACE", "CONNECT ANY DATABASE", "IMPERSONATE ANY LOGIN",
-		"SELECT ALL USER SECURABLES", "ADMINISTER BULK OPERATIONS", "UNSAFE ASSEMBLY", "EXTERNAL ACCESS ASSEMBLY", "CONNECT SQL", "SHUTDOWN":
+	case "CONTROL SERVER", "ALTER ANY LOGIN", "ALTER ANY DATABASE", "ALTER ANY ENDPOINT",
+		"ALTER ANY AVAILABILITY GROUP",
+		"ALTER ANY CREDENTIAL", "ALTER ANY CONNECTION", "ALTER ANY LINKED SERVER", "ALTER ANY SERVER ROLE",
+		"ALTER ANY SERVER AUDIT",
+		"ALTER ANY EVENT SESSION", "ALTER SETTINGS", "ALTER RESOURCES", "ALTER TRACE", "CONNECT ANY DATABASE",
+		"IMPERSONATE ANY LOGIN",
+		"SELECT ALL USER SECURABLES", "ADMINISTER BULK OPERATIONS", "UNSAFE ASSEMBLY", "EXTERNAL ACCESS ASSEMBLY",
+		"CONNECT SQL", "SHUTDOWN":
 		return nil, true
 	case "ALTER SERVER STATE":
 		return nil, true
@@ -46,7 +50,8 @@ func serverPermission(name string) (implied []string, ok bool) {
 // since2022 tells whether a permission on the server is unknown to older versions.
 func since2022(name string) bool {
 	switch name {
-	case "VIEW SERVER PERFORMANCE STATE", "VIEW SERVER SECURITY STATE", "VIEW ANY SECURITY DEFINITION", "VIEW ANY PERFORMANCE DEFINITION",
+	case "VIEW SERVER PERFORMANCE STATE", "VIEW SERVER SECURITY STATE", "VIEW ANY SECURITY DEFINITION",
+		"VIEW ANY PERFORMANCE DEFINITION",
 		"VIEW ANY ERROR LOG", "VIEW ANY CRYPTOGRAPHICALLY SECURED DEFINITION", "CREATE LOGIN":
 		return true
 	}
@@ -169,10 +174,14 @@ func permissionType(name string) string {
 
 func databasePermission(name string) bool {
 	switch name {
-	case "SELECT", "INSERT", "UPDATE", "DELETE", "EXECUTE", "REFERENCES", "CONTROL", "ALTER", "CONNECT", "VIEW DEFINITION", "VIEW DATABASE STATE",
-		"TAKE OWNERSHIP", "CREATE TABLE", "CREATE VIEW", "CREATE PROCEDURE", "CREATE FUNCTION", "CREATE SCHEMA", "CREATE ROLE", "CREATE CERTIFICATE",
-		"CREATE DATABASE", "BACKUP DATABASE", "BACKUP LOG", "CHECKPOINT", "ALTER ANY USER", "ALTER ANY ROLE", "ALTER ANY SCHEMA",
-		"ALTER ANY CERTIFICATE", "CREATE SYMMETRIC KEY", "ALTER ANY SYMMETRIC KEY", "AUTHENTICATE", "SHOWPLAN", "UNMASK", "IMPERSONATE",
+	case "SELECT", "INSERT", "UPDATE", "DELETE", "EXECUTE", "REFERENCES", "CONTROL", "ALTER", "CONNECT",
+		"VIEW DEFINITION", "VIEW DATABASE STATE",
+		"TAKE OWNERSHIP", "CREATE TABLE", "CREATE VIEW", "CREATE PROCEDURE", "CREATE FUNCTION", "CREATE SCHEMA",
+		"CREATE ROLE", "CREATE CERTIFICATE",
+		"CREATE DATABASE", "BACKUP DATABASE", "BACKUP LOG", "CHECKPOINT", "ALTER ANY USER", "ALTER ANY ROLE",
+		"ALTER ANY SCHEMA",
+		"ALTER ANY CERTIFICATE", "CREATE SYMMETRIC KEY", "ALTER ANY SYMMETRIC KEY", "AUTHENTICATE", "SHOWPLAN",
+		"UNMASK", "IMPERSONATE",
 		"VIEW DATABASE PERFORMANCE STATE", "VIEW DATABASE SECURITY STATE", "VIEW CHANGE TRACKING":
 		return true
 	}
@@ -283,7 +292,9 @@ func (in *Instance) mayAlterGroup(s *session, id GUID) bool {
 
 // maySeeGroup: VIEW ANY DEFINITION, or VIEW DEFINITION, ALTER or CONTROL on it (FG 1.8).
 func (in *Instance) maySeeGroup(s *session, id GUID) bool {
-	return in.can(s, "VIEW ANY DEFINITION") || in.mayAlterGroup(s, id) || in.canOn(s, ClassGroup, id.String(), "VIEW DEFINITION", "ALTER")
+	return in.can(s, "VIEW ANY DEFINITION") ||
+		in.mayAlterGroup(s, id) ||
+		in.canOn(s, ClassGroup, id.String(), "VIEW DEFINITION", "ALTER")
 }
 
 // viewState is the check of the dynamic management views: VIEW SERVER STATE up to 2019, VIEW SERVER
@@ -296,8 +307,10 @@ func (in *Instance) viewState(s *session) error {
 	if in.can(s, name) {
 		return nil
 	}
-	return Errors{msg(300, 14, 1, "%s permission was denied on object 'server', database 'master'.", name),
-		msg(297, 16, 1, "The user does not have permission to perform this action.")}
+	return Errors{
+		msg(300, 14, 1, "%s permission was denied on object 'server', database 'master'.", name),
+		msg(297, 16, 1, "The user does not have permission to perform this action."),
+	}
 }
 
 // user is the session's principal inside a database; ok is false when it may not enter.
@@ -332,7 +345,10 @@ func (in *Instance) user(s *session, d *database) (PrincipalID, bool) {
 // deniesConnect tells whether DENY CONNECT keeps a user out.
 func (c *content) deniesConnect(user PrincipalID) bool {
 	return slices.ContainsFunc(c.permissions, func(p *Permission) bool {
-		return p.Name == "CONNECT" && p.Object == "" && p.Verb == Deny && (p.Grantee == user || c.inRole(user, p.Grantee))
+		return p.Name == "CONNECT" &&
+			p.Object == "" &&
+			p.Verb == Deny &&
+			(p.Grantee == user || c.inRole(user, p.Grantee))
 	})
 }
 
@@ -414,7 +430,8 @@ func (in *Instance) dbCan(s *session, d *database, object, perm string) bool {
 	}
 	for _, p := range c.principals {
 		if p.IsFixedRole && c.inRole(id, p.ID) {
-			if (p.Name == "db_denydatareader" && perm == "SELECT") || (p.Name == "db_denydatawriter" && roleAllows("db_datawriter", perm)) {
+			if (p.Name == "db_denydatareader" && perm == "SELECT") ||
+				(p.Name == "db_denydatawriter" && roleAllows("db_datawriter", perm)) {
 				return false
 			}
 			ok = ok || roleAllows(p.Name, perm)
@@ -465,7 +482,10 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 		return in.can(s, "ALTER ANY ENDPOINT") || in.canOn(s, class, foldName(object), permission)
 	case ClassLogin, ClassServerRole:
 		p := in.committed(s).principal(object)
-		return p != nil && (in.can(s, "CONTROL SERVER") || (permission != "IMPERSONATE" && in.mayAlterLogin(s, p)) || in.canOn(s, class, principalKey(p.ID), permission))
+		return p != nil &&
+			(in.can(s, "CONTROL SERVER") ||
+				(permission != "IMPERSONATE" && in.mayAlterLogin(s, p)) ||
+				in.canOn(s, class, principalKey(p.ID), permission))
 	case ClassCertificate:
 		return in.dbCan(s, in.database(MasterID), "CERTIFICATE::"+foldName(object), permission)
 	}
@@ -504,7 +524,8 @@ func (in *Instance) GrantPermission(now time.Time, id SessionID, g GrantSpec) er
 }
 
 func cannotFind(kind, name string) error {
-	return msg(15151, 16, 1, "Cannot find the %s '%s', because it does not exist or you do not have permission.", kind, name)
+	return msg(15151, 16, 1, "Cannot find the %s '%s', because it does not exist or you do not have permission.",
+		kind, name)
 }
 
 // grantServer: 4613 the caller may not grant it, 15151 unknown, 4624 to oneself or sa.
@@ -519,11 +540,17 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 			return msg(102, 15, 1, "Incorrect syntax near '%s'.", perm)
 		}
 		if s.db != MasterID {
-			return msg(4621, 16, 10, "Permissions at the server scope can only be granted when the current database is master")
+			return msg(4621, 16, 10,
+				"Permissions at the server scope can only be granted when the current database is master")
 		}
 		allowed = allowed || (in.committed(s).memberOf(s.login, securityadminRole) && perm != "CONTROL SERVER")
 		for _, p := range in.committed(s).Permissions {
-			allowed = allowed || (p.Class == class && p.Name == perm && p.Option && p.Verb == Grant && in.committed(s).appliesTo(p, s.login))
+			allowed = allowed ||
+				(p.Class == class &&
+					p.Name == perm &&
+					p.Option &&
+					p.Verb == Grant &&
+					in.committed(s).appliesTo(p, s.login))
 		}
 	case ClassGroup:
 		ag := in.groupByName(g.Object)
@@ -536,7 +563,10 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 		if in.srv.Endpoint == nil || foldName(in.srv.Endpoint.Name) != object {
 			return cannotFind("endpoint", g.Object)
 		}
-		allowed = allowed || in.can(s, "ALTER ANY ENDPOINT") || in.canOn(s, class, object, "CONTROL") || in.srv.Endpoint.Owner == s.login
+		allowed = allowed ||
+			in.can(s, "ALTER ANY ENDPOINT") ||
+			in.canOn(s, class, object, "CONTROL") ||
+			in.srv.Endpoint.Owner == s.login
 	default:
 		p := st.principal(g.Object)
 		if p == nil || (p.Type == "R") != (class == ClassServerRole) {
@@ -558,12 +588,22 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 			return cannotFind("login", to)
 		}
 		if p.ID == 1 || (p.ID == s.login && g.Verb != Revoke) {
-			return msg(4624, 16, 1, "Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, sys, or yourself.")
+			return msg(4624, 16, 1,
+				"Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, "+
+					"sys, or yourself.")
 		}
 		if p.IsFixedRole {
 			return msg(4617, 16, 1, "Cannot grant, deny or revoke permissions to or from special roles.")
 		}
-		n := &Permission{Class: class, Object: object, Name: perm, Grantee: p.ID, Grantor: grantor, Verb: g.Verb, Option: g.WithGrantOption}
+		n := &Permission{
+			Class:   class,
+			Object:  object,
+			Name:    perm,
+			Grantee: p.ID,
+			Grantor: grantor,
+			Verb:    g.Verb,
+			Option:  g.WithGrantOption,
+		}
 		if old := st.permission(n); old != nil && old.Option && g.Verb != Grant && !g.Cascade {
 			return msg(4611, 16, 1, "To revoke or deny grantable privileges, specify the CASCADE option.")
 		}
@@ -610,9 +650,22 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 				return cannotFind("user", to)
 			}
 			if u.ID == 1 {
-				return msg(4624, 16, 1, "Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, sys, or yourself.")
+				return msg(4624, 16, 1,
+					"Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, "+
+						"sys, or yourself.")
 			}
-			c := Change{Op: OpPutPermission, Permission: &Permission{Class: class, Object: object, Name: perm, Grantee: u.ID, Grantor: 1, Verb: g.Verb, Option: g.WithGrantOption}}
+			c := Change{
+				Op: OpPutPermission,
+				Permission: &Permission{
+					Class:   class,
+					Object:  object,
+					Name:    perm,
+					Grantee: u.ID,
+					Grantor: 1,
+					Verb:    g.Verb,
+					Option:  g.WithGrantOption,
+				},
+			}
 			if g.Verb == Revoke {
 				c.Op = OpDropPermission
 			}

@@ -132,7 +132,9 @@ func TestGroupSurvivesAKillOfThePrimaryAtEveryPersist(t *testing.T) {
 			if err := a.setSecondary(); err != nil {
 				t.Fatal(err)
 			}
-			c.until("a synchronised", 30*time.Second, func() bool { return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED" })
+			c.until("a synchronised", 30*time.Second, func() bool {
+				return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED"
+			})
 			mine, err := a.sa().rows("db")
 			if err != nil || !slices.Equal(mine, got) {
 				t.Fatalf("a has %v, b has %v (%v)", mine, got, err)
@@ -217,8 +219,12 @@ func TestADiskReadFromItsWriteAheadFileIsTheSame(t *testing.T) {
 }
 
 func FuzzMessage(f *testing.F) {
-	for _, m := range []engine.Message{engine.Ping{}, engine.Hello{Server: "a"}, engine.LogData{Records: []*engine.LogRecord{{LSN: 1}}},
-		engine.Configure{Config: &engine.Configuration{Name: "ag"}}} {
+	for _, m := range []engine.Message{
+		engine.Ping{},
+		engine.Hello{Server: "a"},
+		engine.LogData{Records: []*engine.LogRecord{{LSN: 1}}},
+		engine.Configure{Config: &engine.Configuration{Name: "ag"}},
+	} {
 		b, err := engine.EncodeMessage(m)
 		if err != nil {
 			f.Fatal(err)

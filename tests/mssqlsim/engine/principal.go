@@ -50,7 +50,12 @@ func (v view) security() *content {
 	if v.part == nil {
 		return c
 	}
-	n := &content{principals: slices.Clone(c.principals), permissions: slices.Clone(c.permissions), members: slices.Clone(c.members), nextPrincipal: c.nextPrincipal}
+	n := &content{
+		principals:    slices.Clone(c.principals),
+		permissions:   slices.Clone(c.permissions),
+		members:       slices.Clone(c.members),
+		nextPrincipal: c.nextPrincipal,
+	}
 	for i := range v.part.changes {
 		switch v.part.changes[i].Op {
 		case OpPutPrincipal, OpDropPrincipal, OpPutPermission, OpDropPermission, OpAddMember, OpDropMember:
@@ -72,8 +77,17 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 		if v.principal(c.Name) != nil {
 			return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.", c.Name)
 		}
-		u := &Principal{PrincipalRow: PrincipalRow{ID: v.security().nextPrincipal, Name: c.Name, Type: "S", TypeDesc: "SQL_USER", DefaultSchema: "dbo",
-			CreateDate: in.wall(), ModifyDate: in.wall()}}
+		u := &Principal{
+			PrincipalRow: PrincipalRow{
+				ID:            v.security().nextPrincipal,
+				Name:          c.Name,
+				Type:          "S",
+				TypeDesc:      "SQL_USER",
+				DefaultSchema: "dbo",
+				CreateDate:    in.wall(),
+				ModifyDate:    in.wall(),
+			},
+		}
 		set(&u.DefaultSchema, c.Schema)
 		if c.Login == nil {
 			u.SID = in.rnd.bytes(28)
@@ -87,13 +101,20 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 			}
 			u.SID = l.SID
 			u.Certificate = l.Certificate
-			if desc := map[string]string{"C": "CERTIFICATE_MAPPED_USER", "U": "WINDOWS_USER", "G": "WINDOWS_GROUP"}[l.Type]; desc != "" {
+			if desc := map[string]string{
+				"C": "CERTIFICATE_MAPPED_USER",
+				"U": "WINDOWS_USER",
+				"G": "WINDOWS_GROUP",
+			}[l.Type]; desc != "" {
 				u.Type = l.Type
 				u.TypeDesc = desc
 			}
 		}
 		p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: u},
-			Change{Op: OpPutPermission, Permission: &Permission{Class: ClassDatabase, Name: "CONNECT", Grantee: u.ID, Grantor: 1}})
+			Change{
+				Op:         OpPutPermission,
+				Permission: &Permission{Class: ClassDatabase, Name: "CONNECT", Grantee: u.ID, Grantor: 1},
+			})
 		return nil
 	})
 }
@@ -128,18 +149,26 @@ func (in *Instance) AlterUser(now time.Time, id SessionID, c UserSpec) error {
 			case l == nil:
 				return cannot("find", "login", *c.Login)
 			case old.Type != "S" || len(old.SID) > 16:
-				return msg(33016, 16, 1, "The user cannot be remapped to a login. Remapping can only be done for users that were mapped to Windows or SQL logins.")
+				return msg(33016, 16, 1,
+					"The user cannot be remapped to a login. Remapping can only be done for users that were mapped "+
+						"to Windows or SQL logins.")
 			case l.Type != "S":
-				return msg(33017, 16, 1, "Cannot remap a user of one type to a login of a different type. For example, a SQL user must be mapped to a SQL login; it cannot be remapped to a Windows login.")
+				return msg(33017, 16, 1,
+					"Cannot remap a user of one type to a login of a different type. "+
+						"For example, a SQL user must be mapped to a SQL login; "+
+						"it cannot be remapped to a Windows login.")
 			}
 			if o := v.userOf(l.SID); o != nil && o.ID != u.ID {
-				return msg(33018, 16, 1, "Cannot remap user to login '%s', because the login is already mapped to a user in the database.", *c.Login)
+				return msg(33018, 16, 1,
+					"Cannot remap user to login '%s', because the login is already mapped to a user in the database.",
+					*c.Login)
 			}
 			u.SID = l.SID
 		}
 		if c.NewName != nil {
 			if o := v.principal(*c.NewName); o != nil && o.ID != u.ID {
-				return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.", *c.NewName)
+				return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.",
+					*c.NewName)
 			}
 			u.Name = *c.NewName
 		}
@@ -165,7 +194,8 @@ func (in *Instance) DropUser(now time.Time, id SessionID, name string) error {
 		if p.db.state.ID == MasterID {
 			for _, c := range in.srv.Certificates {
 				if c.Owner == u.ID {
-					return msg(15138, 16, 1, "The database principal owns a certificate in the database, and cannot be dropped.")
+					return msg(15138, 16, 1,
+						"The database principal owns a certificate in the database, and cannot be dropped.")
 				}
 			}
 		}
@@ -361,7 +391,14 @@ func (in *Instance) DatabaseRoleMembers(now time.Time, id SessionID, db Database
 }
 
 func permissionRow(p *Permission) PermissionRow {
-	r := PermissionRow{ClassDesc: string(p.Class), GranteeID: p.Grantee, GrantorID: p.Grantor, Name: p.Name, State: "G", StateDesc: "GRANT"}
+	r := PermissionRow{
+		ClassDesc: string(p.Class),
+		GranteeID: p.Grantee,
+		GrantorID: p.Grantor,
+		Name:      p.Name,
+		State:     "G",
+		StateDesc: "GRANT",
+	}
 	switch p.Class {
 	case ClassServer:
 		r.Class = 100

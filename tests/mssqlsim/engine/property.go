@@ -25,7 +25,9 @@ const (
 
 // changeProperty returns a new list: images share the old one.
 func changeProperty(l []*ExtendedProperty, ch *Change) []*ExtendedProperty {
-	l = slices.DeleteFunc(slices.Clone(l), func(p *ExtendedProperty) bool { return equalName(p.Name, ch.Property.Name) })
+	l = slices.DeleteFunc(slices.Clone(l), func(p *ExtendedProperty) bool {
+		return equalName(p.Name, ch.Property.Name)
+	})
 	if ch.Op == OpPutProperty {
 		l = append(l, ch.Property)
 	}
@@ -59,15 +61,19 @@ func (in *Instance) SetExtendedProperty(now time.Time, id SessionID, verb Proper
 	in.begin(now)
 	s := in.session(id)
 	return in.buffered(now, s, s.db, func(part *part, v view) error {
-		exists := slices.ContainsFunc(v.properties(), func(o *ExtendedProperty) bool { return equalName(o.Name, p.Name) })
+		exists := slices.ContainsFunc(v.properties(), func(o *ExtendedProperty) bool {
+			return equalName(o.Name, p.Name)
+		})
 		op := OpPutProperty
 		switch {
 		case !in.dbCan(s, v.db, "", "ALTER") && !in.dbCan(s, v.db, "", "CONTROL"):
 			return notPermitted()
 		case verb == PropertyAdd && exists:
-			return msg(15233, 16, 1, "Property cannot be added. Property '%s' already exists for 'object specified'.", p.Name)
+			return msg(15233, 16, 1, "Property cannot be added. Property '%s' already exists for 'object specified'.",
+				p.Name)
 		case verb != PropertyAdd && !exists:
-			return msg(15217, 16, 2, "Property cannot be updated or deleted. Property '%s' does not exist for 'object specified'.", p.Name)
+			return msg(15217, 16, 2,
+				"Property cannot be updated or deleted. Property '%s' does not exist for 'object specified'.", p.Name)
 		case verb == PropertyDrop:
 			op = OpDropProperty
 		}

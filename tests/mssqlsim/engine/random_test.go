@@ -311,7 +311,8 @@ func (m *manager) check() {
 	for _, n := range m.c.nodes {
 		if n != p && p.sync(n) != "SYNCHRONIZED" {
 			for _, x := range m.c.nodes {
-				m.t.Logf("%s: role %d, seq %x, %s\n%v", x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
+				m.t.Logf("%s: role %d, seq %x, %s\n%v",
+					x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
 			}
 			for _, l := range m.trace {
 				m.t.Log(l)
@@ -325,7 +326,8 @@ func (m *manager) check() {
 		got, err := n.sa().rows("db")
 		if err != nil || !slices.Equal(got, want) {
 			for _, x := range m.c.nodes {
-				m.t.Logf("%s: role %d, seq %x, %s\n%v", x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
+				m.t.Logf("%s: role %d, seq %x, %s\n%v",
+					x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
 			}
 			for _, l := range m.trace {
 				m.t.Log(l)

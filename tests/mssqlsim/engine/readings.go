@@ -99,13 +99,16 @@ type Readings struct {
 	// there, as a real server did. Else it drops the group by itself, as documented.
 	RemovedKeepsGroup bool
 
-	// ContainedAlone: a server with a contained group has no other group (47123, 47125, 47131), as the texts of these errors say.
+	// ContainedAlone: a server with a contained group has no other group (47123, 47125, 47131), as the
+	// texts of these errors say.
 	ContainedAlone bool
 	// ContainedJoinsEmpty: a server with user databases cannot join a contained group (47126).
 	ContainedJoinsEmpty bool
-	// ContainedOpenToUse: a login of the instance still gets into a database of a contained group with USE, if it has a user there.
+	// ContainedOpenToUse: a login of the instance still gets into a database of a contained group with
+	// USE, if it has a user there.
 	ContainedOpenToUse bool
-	// ReuseCopiesAdministrators: REUSE_SYSTEM_DATABASES copies the members of sysadmin in again, with their present passwords.
+	// ReuseCopiesAdministrators: REUSE_SYSTEM_DATABASES copies the members of sysadmin in again, with
+	// their present passwords.
 	ReuseCopiesAdministrators bool
 
 	// FreshPrimaryPending: databases of a new primary read RECOVERY_PENDING until they are recovered.
@@ -119,14 +122,14 @@ type Readings struct {
 	// SeedingHangs: a secondary whose primary dies while it seeds keeps that seeding for ever under the
 	// next one, until SEEDING_MODE changes. Seen with CLUSTER_TYPE = NONE.
 	SeedingHangs bool
-	// SeedingKeepsLog: the primary keeps its log until the end of a seeding. Else a log backup during the last tenth frees log that
-	// the copy needs (1412), as Microsoft describes it.
+	// SeedingKeepsLog: the primary keeps its log until the end of a seeding. Else a log backup during the last tenth
+	// frees log that the copy needs (1412), as Microsoft describes it.
 	SeedingKeepsLog bool
 	// DeniedSeedingStays: GRANT CREATE ANY DATABASE does not begin a seeding that was denied for want of it:
 	// SEEDING_MODE must change after it.
 	DeniedSeedingStays bool
-	// RefusedStaysOut: a copy that joins and lacks log of the primary's is refused with 1412, and stays RESTORING outside of
-	// the group, as documented. Else it belongs to the group, and does not synchronize.
+	// RefusedStaysOut: a copy that joins and lacks log of the primary's is refused with 1412, and stays RESTORING
+	// outside of the group, as documented. Else it belongs to the group, and does not synchronize.
 	RefusedStaysOut bool
 	// PrimariesDial: a replica that looks for its primary waits until that one connects, which may take
 	// as long as Timings.Redial.
@@ -145,8 +148,8 @@ type Readings struct {
 	// secondaries, as documented, and stays so after OFFLINE. Seen: it runs ahead of a suspended copy.
 	HardenedIsLeast bool
 
-	// RedoBeforeRole: after FAILOVER the replica stays RESOLVING until all its copies are redone. Else it is PRIMARY, and
-	// each database is RECOVERING until it is redone.
+	// RedoBeforeRole: after FAILOVER the replica stays RESOLVING until all its copies are redone. Else it is PRIMARY,
+	// and each database is RECOVERING until it is redone.
 	RedoBeforeRole bool
 	// FailoverWaitsForRedo: the statement waits for that, and the replica stays SECONDARY meanwhile.
 	FailoverWaitsForRedo bool
@@ -154,19 +157,22 @@ type Readings struct {
 	UndoBeforeOnline bool
 	// OfflineWaitsForRollback: OFFLINE answers only when the open transactions are rolled back.
 	OfflineWaitsForRollback bool
-	// RollbackBeforeRole: a former primary stays RESOLVING until then. Else it is SECONDARY, with a copy that is NOT SYNCHRONIZING.
+	// RollbackBeforeRole: a former primary stays RESOLVING until then. Else it is SECONDARY, with a copy
+	// that is NOT SYNCHRONIZING.
 	RollbackBeforeRole bool
 
 	// FailoverForks: every promotion starts a recovery fork, not only a forced one.
 	FailoverForks bool
-	// ForkNeedsDataBackup: a log backup that crosses a recovery fork is refused with 4330 on what was restored from before it.
+	// ForkNeedsDataBackup: a log backup that crosses a recovery fork is refused with 4330 on what was
+	// restored from before it.
 	ForkNeedsDataBackup bool
 	// RecoveryLSNBehind: recovery_lsn does not follow promotions, and lies before the end of every backup.
 	RecoveryLSNBehind bool
-	// RecoveryLSNShown: recovery_lsn is where the newest primary began, as documented. Else it is NoLSN, as seen in the own row
-	// of two primaries of a Windows cluster. Release 0.3.0 needs it to continue its backups through a failover.
+	// RecoveryLSNShown: recovery_lsn is where the newest primary began, as documented. Else it is NoLSN, as seen in the
+	// own row of two primaries of a Windows cluster. Release 0.3.0 needs it to continue its backups through a failover.
 	RecoveryLSNShown bool
-	// HardenedIsLastBlock: last_hardened_lsn of a local copy names its last block, as documented. Else the next one, as seen.
+	// HardenedIsLastBlock: last_hardened_lsn of a local copy names its last block, as documented. Else
+	// the next one, as seen.
 	HardenedIsLastBlock bool
 	// LogBackupRefusedDuringFull: while another replica takes a full or differential backup, a log backup gets 3023.
 	LogBackupRefusedDuringFull bool
@@ -176,7 +182,8 @@ type Readings struct {
 	StopAtInOwnZone bool
 	// RestoreAddsBackupSet: RESTORE copies the header of a set into backupset of the server that restores it.
 	RestoreAddsBackupSet bool
-	// RestoreKeepsBroker: Service Broker stays on in a restored database, unless its identifier is in use. It is documented to be off.
+	// RestoreKeepsBroker: Service Broker stays on in a restored database, unless its identifier is in use. It is
+	// documented to be off.
 	RestoreKeepsBroker bool
 	// StartHasHeader: RESTORE HEADERONLY shows a set that lacks its end. Real files have the finish time only there.
 	StartHasHeader bool

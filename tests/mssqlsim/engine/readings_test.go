@@ -38,13 +38,18 @@ func TestEachReadingIsObservable(t *testing.T) {
 		return c, a, b
 	}
 	observable(t, []reading{
-		{name: "a lost secondary is waited for until the configuration that drops it is committed", set: func(r *engine.Readings) { r.AckBeforeDropCommitted = true },
+		{
+			name: "a lost secondary is waited for until the configuration that drops it is committed",
+			set:  func(r *engine.Readings) { r.AckBeforeDropCommitted = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := three(t, set)
 				c.isolate(a, true)
 				return a.acked(1, time.Minute)
-			}},
-		{name: "a promotion acknowledges nothing before its own quorum", set: func(r *engine.Readings) { r.PromotionWithoutQuorum = true },
+			},
+		},
+		{
+			name: "a promotion acknowledges nothing before its own quorum",
+			set:  func(r *engine.Readings) { r.PromotionWithoutQuorum = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				a.kill()
@@ -55,8 +60,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				b.waitPrimary()
 				return b.acked(1, time.Minute)
-			}},
-		{name: "a persisted configuration is not a committed one", set: func(r *engine.Readings) { r.PersistedCountsAsCommitted = true },
+			},
+		},
+		{
+			name: "a persisted configuration is not a committed one",
+			set:  func(r *engine.Readings) { r.PersistedCountsAsCommitted = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				a.kill()
@@ -67,8 +75,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				b.waitPrimary()
 				return b.acked(1, time.Minute)
-			}},
-		{name: "a thawed primary does not answer after its lease", set: func(r *engine.Readings) { r.LeaseByTimer = true },
+			},
+		},
+		{
+			name: "a thawed primary does not answer after its lease",
+			set:  func(r *engine.Readings) { r.LeaseByTimer = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
@@ -86,8 +97,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				a.freeze(false)
 				e, done := a.done[w]
 				return done && e == nil
-			}},
-		{name: "the lease does not follow the wall clock", set: func(r *engine.Readings) { r.LeaseWallClock = true },
+			},
+		},
+		{
+			name: "the lease does not follow the wall clock",
+			set:  func(r *engine.Readings) { r.LeaseWallClock = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
@@ -99,8 +113,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(30 * time.Second)
 				_, err := a.sa().rows("db")
 				return err == nil
-			}},
-		{name: "the remaining lease counts milliseconds", set: func(r *engine.Readings) { r.LeaseIn100ns = true },
+			},
+		},
+		{
+			name: "the remaining lease counts milliseconds",
+			set:  func(r *engine.Readings) { r.LeaseIn100ns = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
@@ -111,8 +128,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatalf("%d left of 20 s", left)
 				}
 				return left > 20_000
-			}},
-		{name: "a renewal after the expiry does not bring the role back", set: func(r *engine.Readings) { r.RenewalRevivesPrimary = true },
+			},
+		},
+		{
+			name: "a renewal after the expiry does not bring the role back",
+			set:  func(r *engine.Readings) { r.RenewalRevivesPrimary = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), func(c *engine.Config) { c.Readings.LapseResolves = true }, set)
 				c.run(30 * time.Second)
@@ -124,8 +144,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				c.run(5 * time.Second)
 				return a.role("ag") == 1
-			}},
-		{name: "an unmet commit quorum closes the database", set: func(r *engine.Readings) { r.UnmetWaits = true },
+			},
+		},
+		{
+			name: "an unmet commit quorum closes the database",
+			set:  func(r *engine.Readings) { r.UnmetWaits = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				if err := a.setRequired(1); err != nil {
@@ -139,8 +162,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatal(err)
 				}
 				return err == nil && w != 0
-			}},
-		{name: "a replica keeps its role when its write lease runs out", set: func(r *engine.Readings) { r.LapseResolves = true },
+			},
+		},
+		{
+			name: "a replica keeps its role when its write lease runs out",
+			set:  func(r *engine.Readings) { r.LapseResolves = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				c.run(30 * time.Second)
@@ -149,8 +175,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatalf("reading: %v, want %d", err, want)
 				}
 				return a.role("ag") == 0
-			}},
-		{name: "a lapsed write lease shuts everybody out", set: func(r *engine.Readings) { r.LapseSparesSessions = true },
+			},
+		},
+		{
+			name: "a lapsed write lease shuts everybody out",
+			set:  func(r *engine.Readings) { r.LapseSparesSessions = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				s := a.sa()
@@ -160,14 +189,21 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				_, err := s.insert("db", 2)
 				return err == nil
-			}},
-		{name: "a write lease is renewed while the configuration changes", set: func(r *engine.Readings) { r.RenewalsQueue = true },
+			},
+		},
+		{
+			name: "a write lease is renewed while the configuration changes",
+			set:  func(r *engine.Readings) { r.RenewalsQueue = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, leased(20), set)
 				c.run(5 * time.Second)
 				b.freeze(true)
 				d.freeze(true)
-				if _, err := a.sa().start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				if _, err := a.sa().start(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(1)})
 				}); err != nil {
 					t.Fatal(err)
@@ -192,8 +228,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatalf("the lease lasts %d ms", left)
 				}
 				return left > 11_000 // it has begun when the configuration was committed
-			}},
-		{name: "a raised commit quorum applies to waiting commits", set: func(r *engine.Readings) { r.RaiseSparesWaiting = true },
+			},
+		},
+		{
+			name: "a raised commit quorum applies to waiting commits",
+			set:  func(r *engine.Readings) { r.RaiseSparesWaiting = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				b.freeze(true)
@@ -208,23 +247,32 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(time.Minute)
 				err, done := a.done[w]
 				return done && err == nil
-			}},
-		{name: "two replicas with commit quorum 0 commit their configuration alone", set: func(r *engine.Readings) { r.TwoReplicasNeedMajority = true },
+			},
+		},
+		{
+			name: "two replicas with commit quorum 0 commit their configuration alone",
+			set:  func(r *engine.Readings) { r.TwoReplicasNeedMajority = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				b.kill()
 				c.run(time.Second)
 				return !a.acked(1, time.Minute)
-			}},
-		{name: "three replicas with commit quorum 0 need a majority", set: func(r *engine.Readings) { r.ThreeReplicasCommitAlone = true },
+			},
+		},
+		{
+			name: "three replicas with commit quorum 0 need a majority",
+			set:  func(r *engine.Readings) { r.ThreeReplicasCommitAlone = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				b.kill()
 				d.kill()
 				c.run(time.Second)
 				return a.acked(1, time.Minute)
-			}},
-		{name: "lowering the commit quorum of two replicas is judged by the new value", set: func(r *engine.Readings) { r.ConfigurationJudgedByOldQuorum = true },
+			},
+		},
+		{
+			name: "lowering the commit quorum of two replicas is judged by the new value",
+			set:  func(r *engine.Readings) { r.ConfigurationJudgedByOldQuorum = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				if err := a.setRequired(1); err != nil {
@@ -232,7 +280,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				b.kill()
 				c.run(time.Second)
-				aw, err := a.sa().start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				aw, err := a.sa().start(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(0)})
 				})
 				if err != nil {
@@ -245,8 +297,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatalf("reading: %v, ALTER done %v", err, altered)
 				}
 				return err != nil
-			}},
-		{name: "a copy without its mark is refused", set: func(r *engine.Readings) { r.FailoverIgnoresSyncMark = true },
+			},
+		},
+		{
+			name: "a copy without its mark is refused",
+			set:  func(r *engine.Readings) { r.FailoverIgnoresSyncMark = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				b.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -257,8 +312,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				a.kill()
 				c.run(time.Second)
 				return b.failover(false) == nil
-			}},
-		{name: "a promotion raises the high word of the sequence number", set: func(r *engine.Readings) { r.FlatSequence = true },
+			},
+		},
+		{
+			name: "a promotion raises the high word of the sequence number",
+			set:  func(r *engine.Readings) { r.FlatSequence = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				before := a.sequence()
@@ -269,21 +327,30 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				b.waitPrimary()
 				return b.sequence()>>32 == before>>32
-			}},
-		{name: "a restarted primary is RESOLVING", set: func(r *engine.Readings) { r.RestartKeepsPrimary = true },
+			},
+		},
+		{
+			name: "a restarted primary is RESOLVING",
+			set:  func(r *engine.Readings) { r.RestartKeepsPrimary = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := three(t, set)
 				a.kill()
 				a.start()
 				c.run(time.Second)
 				return a.role("ag") == 1
-			}},
-		{name: "configuration messages travel in the order of the log", set: func(r *engine.Readings) { r.UnorderedConfiguration = true },
+			},
+		},
+		{
+			name: "configuration messages travel in the order of the log",
+			set:  func(r *engine.Readings) { r.UnorderedConfiguration = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, _, _ := three(t, set)
 				return c.lanes
-			}},
-		{name: "OFFLINE on a secondary keeps its mark", set: func(r *engine.Readings) { r.OfflineClearsSyncMark = true },
+			},
+		},
+		{
+			name: "OFFLINE on a secondary keeps its mark",
+			set:  func(r *engine.Readings) { r.OfflineClearsSyncMark = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				a.kill()
@@ -292,41 +359,62 @@ func TestEachReadingIsObservable(t *testing.T) {
 					t.Fatal(err)
 				}
 				return number(b.failover(false)) == 41142
-			}},
-		{name: "a secondary stays SECONDARY when its primary dies", set: func(r *engine.Readings) { r.SecondaryResolvesOnPrimaryLoss = true },
+			},
+		},
+		{
+			name: "a secondary stays SECONDARY when its primary dies",
+			set:  func(r *engine.Readings) { r.SecondaryResolvesOnPrimaryLoss = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				a.kill()
 				c.run(12 * time.Second)
 				return b.role("ag") == 0
-			}},
-		{name: "a secondary shows its own row only", set: func(r *engine.Readings) { r.AllReplicaRowsOnSecondary = true },
+			},
+		},
+		{
+			name: "a secondary shows its own row only",
+			set:  func(r *engine.Readings) { r.AllReplicaRowsOnSecondary = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, b, _ := three(t, set)
 				return b.state(a).RoleDesc.OK
-			}},
-		{name: "a fresh lease runs from the start", set: func(r *engine.Readings) { r.LeaseUnlimitedUntilRenewed = true },
+			},
+		},
+		{
+			name: "a fresh lease runs from the start",
+			set:  func(r *engine.Readings) { r.LeaseUnlimitedUntilRenewed = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(30), set)
 				c.run(time.Minute)
 				_, err := a.sa().rows("db")
 				return err == nil
-			}},
-		{name: "the role after JOIN is SECONDARY", set: func(r *engine.Readings) { r.JoinRole = engine.JoinResolving },
+			},
+		},
+		{
+			name: "the role after JOIN is SECONDARY",
+			set:  func(r *engine.Readings) { r.JoinRole = engine.JoinResolving },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
 				b := c.add("b", set)
 				c.endpoints(a, b)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-						Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+						Name:    "ag",
+						Options: external(),
+						Replicas: []engine.ReplicaSpec{
+							spec(a, engine.SynchronousCommit),
+							spec(b, engine.SynchronousCommit),
+						},
+					})
 				})
 				b.join()
 				c.run(5 * time.Second)
 				return b.role("ag") == 0
-			}},
-		{name: "a removed replica drops the group by itself", set: func(r *engine.Readings) { r.RemovedKeepsGroup = true },
+			},
+		},
+		{
+			name: "a removed replica drops the group by itself",
+			set:  func(r *engine.Readings) { r.RemovedKeepsGroup = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -334,8 +422,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				})
 				c.run(5 * time.Second)
 				return len(b.in.AvailabilityGroups(c.now, b.sa().id)) > 0
-			}},
-		{name: "what REMOVE DATABASE leaves reads ONLINE", set: func(r *engine.Readings) { r.RemovedRestoring = true },
+			},
+		},
+		{
+			name: "what REMOVE DATABASE leaves reads ONLINE",
+			set:  func(r *engine.Readings) { r.RemovedRestoring = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -344,7 +435,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(time.Second)
 				_, err := b.sa().rows("db")
 				return number(err) == 927
-			}},
+			},
+		},
 	})
 }
 
@@ -378,15 +470,20 @@ func TestTwoSynchronousReplicasAndAWitness(t *testing.T) {
 	b := c.add("b")
 	w := c.add("w")
 	nodes := []*node{a, b, w}
-	c.groupOf(external(), nodes, []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit), spec(w, engine.ConfigurationOnly)})
+	c.groupOf(external(), nodes, []engine.ReplicaSpec{
+		spec(a, engine.SynchronousCommit),
+		spec(b, engine.SynchronousCommit),
+		spec(w, engine.ConfigurationOnly),
+	})
 	c.addDatabase(a, b)
 	if a.sequence() != w.sequence() {
 		t.Fatalf("the witness is at %x, the primary at %x", w.sequence(), a.sequence())
 	}
 	wantNumber(t, "FAILOVER on the witness", w.failover(false), 47109)
-	wantNumber(t, "GRANT on the witness", w.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-		return 0, in.GrantCreateAnyDatabase(now, id, "ag", true)
-	}), 47111)
+	wantNumber(t, "GRANT on the witness",
+		w.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+			return 0, in.GrantCreateAnyDatabase(now, id, "ag", true)
+		}), 47111)
 	b.kill()
 	if !a.acked(1, 12*time.Second) {
 		t.Fatal("a with the witness must drop b and go on")

@@ -74,7 +74,13 @@ func (m *member) report() {
 	g := m.group
 	d := m.db
 	queue := g.in.redoQueue(d)
-	g.in.send(g.upstream.link, LogAck{Group: g.id(), DB: m.id, Hardened: d.end, Redone: g.in.redone(d), RedoQueue: queue})
+	g.in.send(g.upstream.link, LogAck{
+		Group:     g.id(),
+		DB:        m.id,
+		Hardened:  d.end,
+		Redone:    g.in.redone(d),
+		RedoQueue: queue,
+	})
 	if queue > 0 && !d.backlog.report.runs() {
 		d.backlog.report = g.in.startTask(0, min(time.Second, g.in.redoTime(d)+time.Millisecond), func() {
 			if m.db == d && m.live && g.attached {
@@ -114,7 +120,8 @@ func (in *Instance) startRecovery(d *database, open int64, base time.Duration) {
 	d.recovery = in.startTask(in.redoQueue(d), base+takes, func() {
 		d.recovering = false
 		in.rollBackLoad(d, open)
-		in.log(3421, "Server", "Recovery completed for database %s (database ID %d) in %d second(s).", d.state.Name, d.state.ID, int(takes.Seconds()))
+		in.log(3421, "Server", "Recovery completed for database %s (database ID %d) in %d second(s).",
+			d.state.Name, d.state.ID, int(takes.Seconds()))
 		if m := d.member; m != nil {
 			m.group.broadcast()
 		}

@@ -83,7 +83,10 @@ func (in *Instance) mayRestore(s *session, d *database, r RestoreSpec) error {
 	case d.isSystem():
 		return msg(3108, 16, 1, "RESTORE of system databases other than master is not simulated.")
 	case d.member != nil:
-		return msg(3104, 16, 1, "RESTORE cannot operate on database '%s' because it is configured for database mirroring or has joined an availability group. If you intend to restore the database, use ALTER DATABASE to remove mirroring or to remove the database from its availability group.", r.Database)
+		return msg(3104, 16, 1,
+			"RESTORE cannot operate on database '%s' because it is configured for database mirroring or has joined "+
+				"an availability group. If you intend to restore the database, use ALTER DATABASE to remove "+
+				"mirroring or to remove the database from its availability group.", r.Database)
 	}
 	return in.exclusive(s, d)
 }
@@ -102,11 +105,16 @@ func (in *Instance) openSet(run *restoreRun) (err error) {
 	case len(set.Files) < 2:
 		return malformed(run.families[0].Name)
 	case set.Major > in.cfg.Major:
-		return msg(3169, 16, 1, "The database was backed up on a server running version %s. That version is incompatible with this server, which is running version %s. Either restore the database on a server that supports the backup, or use a backup that is compatible with this server.", set.Version, in.cfg.Version)
+		return msg(3169, 16, 1,
+			"The database was backed up on a server running version %s. "+
+				"That version is incompatible with this server, which is running version %s. "+
+				"Either restore the database on a server that supports the backup, "+
+				"or use a backup that is compatible with this server.", set.Version, in.cfg.Version)
 	case in.MayOpen(set) != nil:
 		return in.MayOpen(set)
 	case run.spec.Checksum && !set.HasChecksums:
-		return msg(3187, 16, 1, "RESTORE WITH CHECKSUM cannot be specified because the backup set does not contain checksum information.")
+		return msg(3187, 16, 1,
+			"RESTORE WITH CHECKSUM cannot be specified because the backup set does not contain checksum information.")
 	}
 	run.set = set
 	return nil
@@ -122,7 +130,9 @@ func (in *Instance) prepareRestore(t *Transfer) error {
 	case set != nil && set.Type == typeFull && r.Kind != BackupLog:
 		return in.prepareFull(t)
 	case d == nil:
-		return msg(3118, 16, 1, "The database \"%s\" does not exist. RESTORE can only create a database when restoring either a full backup or a file backup of the primary file.", r.Database)
+		return msg(3118, 16, 1,
+			"The database \"%s\" does not exist. RESTORE can only create a database when restoring either a full "+
+				"backup or a file backup of the primary file.", r.Database)
 	case set == nil && !d.state.Restoring:
 		return msg(3153, 16, 1, "The database is already fully recovered.")
 	case set == nil && d.state.Interrupted:
@@ -132,9 +142,12 @@ func (in *Instance) prepareRestore(t *Transfer) error {
 	case set.FamilyGUID != d.state.Family:
 		return otherDatabase(r.Database)
 	case !d.state.Restoring:
-		return msg(3117, 16, 1, "The log or differential backup cannot be restored because no files are ready to rollforward.")
+		return msg(3117, 16, 1,
+			"The log or differential backup cannot be restored because no files are ready to rollforward.")
 	case d.state.Interrupted:
-		return msg(4319, 16, 3, "A previous restore operation was interrupted and did not complete processing on file '%s'. Either restore the backup set that was interrupted or restart the restore sequence.", d.state.DataName)
+		return msg(4319, 16, 3,
+			"A previous restore operation was interrupted and did not complete processing on file '%s'. "+
+				"Either restore the backup set that was interrupted or restart the restore sequence.", d.state.DataName)
 	case set.Type == typeLog:
 		return logFits(d, set)
 	case r.Kind == BackupLog:
@@ -152,13 +165,17 @@ func otherDatabase(name string) *Error {
 }
 
 func wrongBase(state uint8) *Error {
-	return msg(3136, 16, state, "This differential backup cannot be restored because the database has not been restored to the correct earlier state.")
+	return msg(3136, 16, state,
+		"This differential backup cannot be restored because the database has not been restored to the correct "+
+			"earlier state.")
 }
 
 // stopsAfter refuses a STOPAT before the end of a full or differential backup.
 func (in *Instance) stopsAfter(r RestoreSpec, set *BackupSetRow) error {
 	if r.StopAt != nil && r.StopAt.Before(in.stopClock(set.Finish, set.Offset)) {
-		return msg(4338, 16, 1, "The STOPAT clause specifies a point too early to allow this backup set to be restored. Choose a different stop point or use RESTORE DATABASE WITH RECOVERY to recover at the current point.")
+		return msg(4338, 16, 1,
+			"The STOPAT clause specifies a point too early to allow this backup set to be restored. "+
+				"Choose a different stop point or use RESTORE DATABASE WITH RECOVERY to recover at the current point.")
 	}
 	return nil
 }
@@ -173,9 +190,16 @@ func mayOverwrite(d *database, r RestoreSpec, set *BackupSetRow) error {
 	case set.FamilyGUID != d.state.Family:
 		return otherDatabase(r.Database)
 	case unsaved && r.StopAt == nil:
-		return msg(3159, 16, 1, "The tail of the log for the database \"%s\" has not been backed up. Use BACKUP LOG WITH NORECOVERY to backup the log if it contains work you do not want to lose. Use the WITH REPLACE or WITH STOPAT clause of the RESTORE statement to just overwrite the contents of the log.", r.Database)
+		return msg(3159, 16, 1,
+			"The tail of the log for the database \"%s\" has not been backed up. "+
+				"Use BACKUP LOG WITH NORECOVERY to backup the log if it contains work you do not want to lose. "+
+				"Use the WITH REPLACE or WITH STOPAT clause of the RESTORE statement to just overwrite the "+
+				"contents of the log.", r.Database)
 	case unsaved && r.StopAt.After(d.state.LogTime):
-		return msg(3173, 16, 1, "The STOPAT clause provided with this RESTORE statement indicates that the tail of the log contains changes that must be backed up to reach the target point in time. The tail of the log for the database \"%s\" has not been backed up.", r.Database)
+		return msg(3173, 16, 1,
+			"The STOPAT clause provided with this RESTORE statement indicates that the tail of the log contains "+
+				"changes that must be backed up to reach the target point in time. "+
+				"The tail of the log for the database \"%s\" has not been backed up.", r.Database)
 	}
 	return nil
 }
@@ -193,24 +217,33 @@ func (in *Instance) placeFiles(d *database, r RestoreSpec, set *BackupSetRow) ([
 			continue
 		}
 		if i < 0 {
-			return paths, msg(3234, 16, 2, "Logical file '%s' is not part of database '%s'. Use RESTORE FILELISTONLY to list the logical file names.", m[0], r.Database)
+			return paths, msg(3234, 16, 2,
+				"Logical file '%s' is not part of database '%s'. "+
+					"Use RESTORE FILELISTONLY to list the logical file names.", m[0], r.Database)
 		}
 		paths[i] = m[1]
 	}
 	l := unplaced(set, r, paths)
 	for i, path := range paths {
 		if first := slices.Index(paths, path); first < i {
-			l = append(l, msg(3176, 16, 1, "File '%s' is claimed by '%s'(%d) and '%s'(%d). The WITH MOVE clause can be used to relocate one or more files.", path, set.Files[i].Name, i+1, set.Files[first].Name, first+1))
+			l = append(l, msg(3176, 16, 1,
+				"File '%s' is claimed by '%s'(%d) and '%s'(%d). The WITH MOVE clause can be used to relocate one "+
+					"or more files.", path, set.Files[i].Name, i+1, set.Files[first].Name, first+1))
 		}
 		for _, o := range in.dbs {
 			if o != d && slices.Contains(pathsOf(in.files(o)), path) {
-				l = append(l, msg(1834, 16, 1, "The file '%s' cannot be overwritten.  It is being used by database '%s'.", path, o.state.Name),
-					msg(3156, 16, 4, "File '%s' cannot be restored to '%s'. Use WITH MOVE to identify a valid location for the file.", set.Files[i].Name, path))
+				l = append(l,
+					msg(1834, 16, 1, "The file '%s' cannot be overwritten.  It is being used by database '%s'.",
+						path, o.state.Name),
+					msg(3156, 16, 4,
+						"File '%s' cannot be restored to '%s'. "+
+							"Use WITH MOVE to identify a valid location for the file.", set.Files[i].Name, path))
 			}
 		}
 	}
 	if l != nil {
-		return paths, append(l, msg(3119, 16, 1, "Problems were identified while planning for the RESTORE statement. Previous messages provide details."))
+		return paths, append(l, msg(3119, 16, 1,
+			"Problems were identified while planning for the RESTORE statement. Previous messages provide details."))
 	}
 	return paths, nil
 }
@@ -232,11 +265,29 @@ func (in *Instance) prepareFull(t *Transfer) error {
 		return err
 	}
 	if in.faults.diskFull {
-		return msg(3257, 16, 1, "There is insufficient free space on disk volume '/' to create the database. The database requires %d additional free bytes, while only 0 bytes are available.", (set.Files[0].Pages+set.Files[1].Pages)*pageBytes)
+		return msg(3257, 16, 1,
+			"There is insufficient free space on disk volume '/' to create the database. "+
+				"The database requires %d additional free bytes, while only 0 bytes are available.",
+			(set.Files[0].Pages+set.Files[1].Pages)*pageBytes)
 	}
-	st := &DatabaseState{Name: r.Database, GUID: in.freshGUID(), Family: set.FamilyGUID, Owner: t.session.sid(), Created: in.wall(),
-		Recovery: RecoveryFull, Collation: set.Collation, Compatibility: set.Compatibility, Containers: set.Containers, Restoring: true, Restored: true, Interrupted: true,
-		DataName: set.Files[0].Name, DataPath: paths[0], LogName: set.Files[1].Name, LogPath: paths[1]}
+	st := &DatabaseState{
+		Name:          r.Database,
+		GUID:          in.freshGUID(),
+		Family:        set.FamilyGUID,
+		Owner:         t.session.sid(),
+		Created:       in.wall(),
+		Recovery:      RecoveryFull,
+		Collation:     set.Collation,
+		Compatibility: set.Compatibility,
+		Containers:    set.Containers,
+		Restoring:     true,
+		Restored:      true,
+		Interrupted:   true,
+		DataName:      set.Files[0].Name,
+		DataPath:      paths[0],
+		LogName:       set.Files[1].Name,
+		LogPath:       paths[1],
+	}
 	if in.sized() {
 		st.DataSize = set.Files[0].Pages * pageBytes
 		st.LogSize = set.Files[1].Pages * pageBytes
@@ -290,7 +341,9 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 	}
 	said := in.processed(t, set)
 	if early {
-		said = slices.Insert(said, 1, msg(4322, 0, 1, "This backup set contains records that were logged before the designated point in time. The database is being left in the restoring state so that more roll forward can be performed."))
+		said = slices.Insert(said, 1, msg(4322, 0, 1,
+			"This backup set contains records that were logged before the designated point in time. "+
+				"The database is being left in the restoring state so that more roll forward can be performed."))
 		if set.Type != typeLog && !r.NoRecovery {
 			return t.failed(said[:2])
 		}
@@ -304,7 +357,8 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 }
 
 func (run *restoreRun) body() (*backupBody, error) {
-	damaged := msg(3183, 16, 2, "RESTORE detected an error on page (1:312) in database \"%s\" as read from the backup set.", run.spec.Database)
+	damaged := msg(3183, 16, 2,
+		"RESTORE detected an error on page (1:312) in database \"%s\" as read from the backup set.", run.spec.Database)
 	if run.spec.Verify {
 		damaged = msg(3189, 16, 1, "Damage to the backup set was detected.")
 	}
@@ -317,7 +371,14 @@ func (run *restoreRun) body() (*backupBody, error) {
 func (in *Instance) noteRestore(t *Transfer, recovery bool) {
 	r := t.restore.spec
 	set := t.restore.set
-	row := RestoreRow{Date: in.LocalTime(in.wall()), Database: t.db.state.Name, User: t.session.principal.Name, Type: set.Type, Replace: r.Replace, Recovery: recovery}
+	row := RestoreRow{
+		Date:     in.LocalTime(in.wall()),
+		Database: t.db.state.Name,
+		User:     t.session.principal.Name,
+		Type:     set.Type,
+		Replace:  r.Replace,
+		Recovery: recovery,
+	}
 	if r.StopAt != nil {
 		row.StopAt = *r.StopAt
 	}
@@ -331,6 +392,8 @@ func (in *Instance) noteRestore(t *Transfer, recovery bool) {
 		number = 18268
 		what = "Log was restored"
 	}
-	in.log(number, "Backup", "%s: Database: %s, creation date(time): %s, first LSN: %d, last LSN: %d. Informational message. No user action required.",
+	in.log(number, "Backup",
+		"%s: Database: %s, creation date(time): %s, first LSN: %d, last LSN: %d. Informational message. "+
+			"No user action required.",
 		what, row.Database, set.Created.Format("2006/01/02(15:04:05)"), set.FirstLSN, set.LastLSN)
 }

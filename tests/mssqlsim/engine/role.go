@@ -37,10 +37,19 @@ func (m *member) usable(s *session, write bool) error {
 		return notInRole(name)
 	case RoleSecondary:
 		if r.SecondaryConnections == 0 || m.db.content == nil || m.db.state.Restoring || g.awaitsUpgrade() {
-			return msg(976, 14, 1, "The target database, '%s', is participating in an availability group and is currently not accessible for queries. Either data movement is suspended or the availability replica is not enabled for read access. To allow read-only access to this and other databases in the availability group, enable read access to one or more secondary availability replicas in the group.  For more information, see the ALTER AVAILABILITY GROUP statement in SQL Server Books Online.", name)
+			return msg(976, 14, 1,
+				"The target database, '%s', is participating in an availability group and is currently not "+
+					"accessible for queries. Either data movement is suspended or the availability replica is not "+
+					"enabled for read access. To allow read-only access to this and other databases in the "+
+					"availability group, enable read access to one or more secondary availability replicas in the "+
+					"group.  For more information, see the ALTER AVAILABILITY GROUP statement in SQL "+
+					"Server Books Online.", name)
 		}
 		if r.SecondaryConnections == 1 && !s.req.ReadOnlyIntent {
-			return msg(978, 14, 1, "The target database ('%s') is in an availability group and is currently accessible for connections when the application intent is set to read only. For more information about application intent, see SQL Server Books Online.", name)
+			return msg(978, 14, 1,
+				"The target database ('%s') is in an availability group and is currently accessible for connections "+
+					"when the application intent is set to read only. For more information about application intent, "+
+					"see SQL Server Books Online.", name)
 		}
 		m.db.redo(m.db.end)
 		if write {
@@ -51,14 +60,19 @@ func (m *member) usable(s *session, write bool) error {
 			return lacksQuorum(name)
 		}
 		if r.PrimaryConnections == 3 && s.req.ReadOnlyIntent {
-			return msg(979, 14, 1, "The target database ('%s') is in an availability group and currently does not allow read only connections. For more information about application intent, see SQL Server Books Online.", name)
+			return msg(979, 14, 1,
+				"The target database ('%s') is in an availability group and currently does not allow read only "+
+					"connections. For more information about application intent, see SQL Server Books Online.", name)
 		}
 	}
 	return nil
 }
 
 func notInRole(name string) error {
-	return msg(983, 14, 1, "Unable to access availability database '%s' because the database replica is not in the PRIMARY or SECONDARY role. Connections to an availability database is permitted only when the database replica is in the PRIMARY or SECONDARY role. Try the operation again later.", name)
+	return msg(983, 14, 1,
+		"Unable to access availability database '%s' because the database replica is not in the PRIMARY or SECONDARY "+
+			"role. Connections to an availability database is permitted only when the database replica is in the "+
+			"PRIMARY or SECONDARY role. Try the operation again later.", name)
 }
 
 // cutOff ends all work in the group's databases: the role is lost or about to change.
@@ -126,7 +140,9 @@ func (g *group) resolve(from string) {
 }
 
 func (g *group) notProcessed() *Error {
-	return msg(41190, 16, 1, "Availability group '%s' failed to process the command.  The local availability replica is not in a state that could process the command.", g.st.Config.Name)
+	return msg(41190, 16, 1,
+		"Availability group '%s' failed to process the command.  The local availability replica is not in a state "+
+			"that could process the command.", g.st.Config.Name)
 }
 
 // stopRole cancels pending role changes.
@@ -160,7 +176,10 @@ func (g *group) stopWanting(failed bool) {
 }
 
 func (g *group) err41104() *Error {
-	return msg(41104, 16, 5, "Failover of the availability group '%s' to the local replica failed because the availability group resource did not come online due to a previous error. To identify that error, check the SQL Server error log and cluster manager logs.", g.st.Config.Name)
+	return msg(41104, 16, 5,
+		"Failover of the availability group '%s' to the local replica failed because the availability group resource "+
+			"did not come online due to a previous error. To identify that error, check the SQL Server error log and "+
+			"cluster manager logs.", g.st.Config.Name)
 }
 
 // state names of message 19406
@@ -226,7 +245,11 @@ func (g *group) become(forced, restarted bool) {
 		from = "RESOLVING_NORMAL"
 	}
 	g.failingOver = false
-	in.log(19406, "Server", "The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The state changed because the local replica changed its role. For more information, see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.", g.st.Config.Name, from, "PRIMARY_PENDING")
+	in.log(19406, "Server",
+		"The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The "+
+			"state changed because the local replica changed its role. For more information, "+
+			"see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.",
+		g.st.Config.Name, from, "PRIMARY_PENDING")
 	fork := in.rnd.guid()
 	for _, m := range g.members {
 		d := m.db
@@ -236,12 +259,17 @@ func (g *group) become(forced, restarted bool) {
 		d.redo(d.end)
 		d.suspect = d.suspect || d.state.Reverting
 		in.startRecovery(d, d.open, in.cfg.Timings.Recovery)
-		binary.BigEndian.PutUint16(fork[14:], binary.BigEndian.Uint16(fork[14:])+1) // each database has a fork of its own
-		r := in.appendRecord(d, []Change{{Op: OpFork, Fork: &Fork{ID: fork, Start: d.next, Before: d.end, Forced: forced, Shown: in.cfg.Readings.FailoverForks}}})
+		// each database has a fork of its own
+		binary.BigEndian.PutUint16(fork[14:], binary.BigEndian.Uint16(fork[14:])+1)
+		r := in.appendRecord(d, []Change{{
+			Op:   OpFork,
+			Fork: &Fork{ID: fork, Start: d.next, Before: d.end, Forced: forced, Shown: in.cfg.Readings.FailoverForks},
+		}})
 		d.redo(r.LSN)
 		d.offlined = false
 		d.recovering = true
-		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring || (d.state.Suspended && !keeps) {
+		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring ||
+			(d.state.Suspended && !keeps) {
 			in.setState(d, func(st *DatabaseState) {
 				st.Restoring = false
 				st.Restored = false
@@ -298,7 +326,8 @@ func (g *group) become(forced, restarted bool) {
 		for _, m := range g.members {
 			if m.db != nil && !m.db.recovery.runs() {
 				m.db.recovering = false
-				in.log(3408, "Server", "Recovery is complete. This is an informational message only. No user action is required.")
+				in.log(3408, "Server",
+					"Recovery is complete. This is an informational message only. No user action is required.")
 			}
 		}
 		g.startJobs()
@@ -398,7 +427,10 @@ func (g *group) leaseRanOut() {
 		}
 		return
 	}
-	g.in.log(41091, "Server", "Always On: The local replica of availability group '%s' is going offline because either the lease expired or lease renewal failed. This is an informational message only. No user action is required.", g.st.Config.Name)
+	g.in.log(41091, "Server",
+		"Always On: The local replica of availability group '%s' is going offline because either the lease expired "+
+			"or lease renewal failed. This is an informational message only. No user action is required.",
+		g.st.Config.Name)
 	g.resolve("PRIMARY_NORMAL")
 	g.leaseExpired = true
 	g.leaseEnd = time.Time{}
@@ -447,15 +479,20 @@ func (g *group) renewWriteLease(seconds int64) error {
 	}
 	switch {
 	case !g.leaseOn():
-		return refused(msg(47116, 16, 1, "The external lease cannot be set on availability group '%s'. External Lease updates are not enabled for this availability group.", name))
+		return refused(msg(47116, 16, 1,
+			"The external lease cannot be set on availability group '%s'. "+
+				"External Lease updates are not enabled for this availability group.", name))
 	case g.local().Availability == ConfigurationOnly:
-		return msg(47121, 16, 1, "The local replica of availability group '%s' is in an invalid mode for this command.", name)
+		return msg(47121, 16, 1, "The local replica of availability group '%s' is in an invalid mode for this command.",
+			name)
 	case seconds <= 0 || seconds > 1<<31-1:
 		return msg(47118, 16, 1, "The write lease validity %d of availability group '%s' is invalid.", seconds, name)
 	}
 	end := g.leaseClock().Add(time.Duration(seconds) * time.Second)
 	if g.leaseEnd.After(g.leaseClock()) && end.Before(g.leaseEnd) {
-		return refused(msg(47119, 16, 1, "The current write lease of the availability group '%s' is still valid. The lease expiration time cannot be set to an earlier time than its current value.", name))
+		return refused(msg(47119, 16, 1,
+			"The current write lease of the availability group '%s' is still valid. "+
+				"The lease expiration time cannot be set to an earlier time than its current value.", name))
 	}
 	if g.role == RolePrimary && !g.leaseValid() {
 		g.leaseRanOut()
@@ -480,7 +517,11 @@ func (g *group) renewWriteLease(seconds int64) error {
 func (in *Instance) MayChangeGroup(now time.Time, id SessionID, name string) error {
 	in.begin(now)
 	if g := in.groupByName(name); g != nil && g.overdue() {
-		return msg(19407, 16, 1, "The lease between availability group '%s' and the Windows Server Failover Cluster has expired. A connectivity issue occurred between the instance of SQL Server and the Windows Server Failover Cluster. To determine whether the availability group is failing over correctly, check the corresponding availability group resource in the Windows Server Failover Cluster.", name)
+		return msg(19407, 16, 1,
+			"The lease between availability group '%s' and the Windows Server Failover Cluster has expired. "+
+				"A connectivity issue occurred between the instance of SQL Server and the Windows Server Failover "+
+				"Cluster. To determine whether the availability group is failing over correctly, "+
+				"check the corresponding availability group resource in the Windows Server Failover Cluster.", name)
 	}
 	return nil
 }

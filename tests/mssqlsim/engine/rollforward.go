@@ -32,9 +32,13 @@ func (in *Instance) restoreData(d *database, set *BackupSetRow, body *backupBody
 func logFits(d *database, set *BackupSetRow) error {
 	switch at := beyond(d.end); {
 	case set.FirstLSN > at:
-		return msg(4305, 16, 1, "The log in this backup set begins at LSN %d, which is too recent to apply to the database. An earlier log backup that includes LSN %d can be restored.", set.FirstLSN, at)
+		return msg(4305, 16, 1,
+			"The log in this backup set begins at LSN %d, which is too recent to apply to the database. "+
+				"An earlier log backup that includes LSN %d can be restored.", set.FirstLSN, at)
 	case set.LastLSN < at:
-		return msg(4326, 16, 1, "The log in this backup set terminates at LSN %d, which is too early to apply to the database. A more recent log backup that includes LSN %d can be restored.", set.LastLSN, at)
+		return msg(4326, 16, 1,
+			"The log in this backup set terminates at LSN %d, which is too early to apply to the database. "+
+				"A more recent log backup that includes LSN %d can be restored.", set.LastLSN, at)
 	}
 	return nil
 }
@@ -49,19 +53,33 @@ func (in *Instance) stopClock(local time.Time, offset int) time.Time {
 
 // restoreLog rolls forward; early tells that the log ends before stop. Only recovery forks are checked: the log of
 // another primary is applied on top of records that it never had, and only CHECKDB tells.
-func (in *Instance) restoreLog(d *database, set *BackupSetRow, body *backupBody, stop *time.Time) (early bool, err error) {
+func (in *Instance) restoreLog(
+	d *database,
+	set *BackupSetRow,
+	body *backupBody,
+	stop *time.Time,
+) (early bool, err error) {
 	own := d.forks()
 	crosses := set.FirstForkGUID != set.LastForkGUID && forkAt(own, d.end, Fork.recovers).ID != set.LastForkGUID
-	if forkAt(own, d.end, Fork.recovers).ID != forkAt(body.Forks, d.end, Fork.recovers).ID || (crosses && in.cfg.Readings.ForkNeedsDataBackup) {
-		return false, msg(4330, 16, 4, "This backup set cannot be applied because it is on a recovery path that is inconsistent with the database. The recovery path is the sequence of data and log backups that have brought the database to a particular recovery point. Find a compatible backup to restore, or restore the rest of the database to match a recovery point within this backup set, which will restore the database to a different point in time. For more information about recovery paths, see SQL Server Books Online.")
+	if forkAt(own, d.end, Fork.recovers).ID != forkAt(body.Forks, d.end, Fork.recovers).ID ||
+		(crosses && in.cfg.Readings.ForkNeedsDataBackup) {
+		return false, msg(4330, 16, 4,
+			"This backup set cannot be applied because it is on a recovery path that is inconsistent with the "+
+				"database. The recovery path is the sequence of data and log backups that have brought the database "+
+				"to a particular recovery point. Find a compatible backup to restore, or restore the rest of the "+
+				"database to match a recovery point within this backup set, which will restore the database to a "+
+				"different point in time. For more information about recovery paths, see SQL Server Books Online.")
 	}
 	early = stop != nil && !stop.Before(in.stopClock(set.Start, set.Offset))
 	switch {
 	case stop == nil || early:
 	case stop.Before(d.state.Point) && set.FirstLSN < beyond(d.end):
-		return false, msg(4335, 16, 1, "The specified STOPAT time is too early. All or part of the database is already rolled forward beyond that point.")
+		return false, msg(4335, 16, 1,
+			"The specified STOPAT time is too early. All or part of the database is already rolled forward "+
+				"beyond that point.")
 	case set.HasBulkLogged:
-		return false, msg(4341, 16, 1, "This log backup contains bulk-logged changes. It cannot be used to stop at an arbitrary point in time.")
+		return false, msg(4341, 16, 1,
+			"This log backup contains bulk-logged changes. It cannot be used to stop at an arbitrary point in time.")
 	}
 	first := logTail(body.Log).after(d.end)
 	point := d.state.Point
@@ -112,6 +130,9 @@ func (in *Instance) recover(d *database, restricted bool) {
 			st.UserAccess = restrictedUser
 		}
 	})
-	r := in.appendRecord(d, []Change{{Op: OpFork, Fork: &Fork{ID: in.freshGUID(), Start: d.next, Before: d.end, Forced: true}}})
+	r := in.appendRecord(d, []Change{{
+		Op:   OpFork,
+		Fork: &Fork{ID: in.freshGUID(), Start: d.next, Before: d.end, Forced: true},
+	}})
 	d.redo(r.LSN)
 }

@@ -38,7 +38,8 @@ func (in *Instance) ReadOnlyRoute(now time.Time, database, address string) (url 
 	return "", false
 }
 
-// hears assumes that 0.0.0.0 stands for every address. The port does not count, because the servers of a test share a machine.
+// hears assumes that 0.0.0.0 stands for every address. The port does not count, because the servers of a
+// test share a machine.
 func (l Listener) hears(address string) bool {
 	return slices.ContainsFunc(l.Addresses, func(a string) bool {
 		ip, _, _ := strings.Cut(a, "/")

@@ -133,7 +133,8 @@ func (st *ServerState) putPrincipal(p *Principal) {
 func (st *ServerState) dropPrincipal(id PrincipalID) {
 	st.Principals = slices.DeleteFunc(st.Principals, func(p *Principal) bool { return p.ID == id })
 	st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool {
-		return p.Grantee == id || ((p.Class == ClassLogin || p.Class == ClassServerRole) && p.Object == principalKey(id))
+		return p.Grantee == id ||
+			((p.Class == ClassLogin || p.Class == ClassServerRole) && p.Object == principalKey(id))
 	})
 	st.Members = slices.DeleteFunc(st.Members, func(m RoleMemberRow) bool { return m.MemberID == id || m.RoleID == id })
 }
@@ -154,14 +155,20 @@ func (st *ServerState) putPermission(n *Permission) {
 }
 
 func (st *ServerState) dropPermission(n *Permission) {
-	st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool { return p.same(n) && p.Grantor == n.Grantor })
+	st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool {
+		return p.same(n) && p.Grantor == n.Grantor
+	})
 }
 
 // grant runs GRANT, DENY or REVOKE of n; CASCADE takes back what its grantee has handed on.
 func (st *ServerState) grant(n *Permission, g GrantSpec) {
 	if g.Cascade && g.Verb != Grant {
 		for _, p := range slices.Clone(st.Permissions) {
-			if p.Grantor == n.Grantee && p.Grantee != n.Grantee && p.Class == n.Class && p.Object == n.Object && p.Name == n.Name {
+			if p.Grantor == n.Grantee &&
+				p.Grantee != n.Grantee &&
+				p.Class == n.Class &&
+				p.Object == n.Object &&
+				p.Name == n.Name {
 				st.grant(p, GrantSpec{Verb: Revoke, Cascade: true})
 			}
 		}

@@ -28,14 +28,44 @@ const (
 )
 
 // seedFailures are the reasons of dm_hadr_automatic_seeding.failure_state, without the digit of the side.
-var seedFailures = [...]string{"Internal Error", "User Cancellation", "SQL Error", "Request Denied", "Thread Abort", "Primary Failure", "Transport", "Transport Replica",
-	"Check If Seeding Needed", "Send Database File Info", "Create Callback", "Create Operation", "Create VDI Client", "Open VDI Client", "Create USC Session", "Seeding",
-	"Restore String Creation", "Database ID Lookup", "Create Async Task", "Create Timeout Task", "Async Task Failure", "Seeding Check Message Timeout", "File Message Timeout",
-	"Database With Name Already Exists", "Secondary Catchup Timeout", "Secondary Restore Stream Ready Timeout"}
+var seedFailures = [...]string{
+	"Internal Error",
+	"User Cancellation",
+	"SQL Error",
+	"Request Denied",
+	"Thread Abort",
+	"Primary Failure",
+	"Transport",
+	"Transport Replica",
+	"Check If Seeding Needed",
+	"Send Database File Info",
+	"Create Callback",
+	"Create Operation",
+	"Create VDI Client",
+	"Open VDI Client",
+	"Create USC Session",
+	"Seeding",
+	"Restore String Creation",
+	"Database ID Lookup",
+	"Create Async Task",
+	"Create Timeout Task",
+	"Async Task Failure",
+	"Seeding Check Message Timeout",
+	"File Message Timeout",
+	"Database With Name Already Exists", "Secondary Catchup Timeout", "Secondary Restore Stream Ready Timeout",
+}
 
 func (in *Instance) seedRow(m *member, remote GUID, source bool, op GUID) *AutomaticSeedingRow {
-	r := &AutomaticSeedingRow{StartTime: in.wall(), GroupID: m.group.id(), GroupDatabaseID: m.id, RemoteReplicaID: remote, OperationID: op, IsSource: source,
-		CurrentState: "CHECK_IF_SEEDING_NEEDED", NumberOfAttempts: 1}
+	r := &AutomaticSeedingRow{
+		StartTime:        in.wall(),
+		GroupID:          m.group.id(),
+		GroupDatabaseID:  m.id,
+		RemoteReplicaID:  remote,
+		OperationID:      op,
+		IsSource:         source,
+		CurrentState:     "CHECK_IF_SEEDING_NEEDED",
+		NumberOfAttempts: 1,
+	}
 	for _, o := range in.seeding {
 		if o.GroupDatabaseID == m.id && o.RemoteReplicaID == remote && o.IsSource == source {
 			r.NumberOfAttempts++
@@ -132,7 +162,8 @@ func (g *group) runSeeds() {
 			n++
 			j.running, j.started, j.total = true, in.wall(), in.dataBytes(m.db)
 			j.row.CurrentState = "SENDING_FILE_LIST"
-			in.log(0, "Server", "Automatic seeding of database '%s' to replica '%s' started.", m.name, j.peer.replica().Server)
+			in.log(0, "Server", "Automatic seeding of database '%s' to replica '%s' started.",
+				m.name, j.peer.replica().Server)
 			j.step()
 		}
 	}
@@ -165,8 +196,14 @@ func (j *seedJob) step() {
 		j.row.CurrentState = "SEEDING"
 		j.row.PerformedSeeding = true
 		j.done = min(j.total, j.done+(j.total+steps-1)/steps)
-		in.send(j.peer.link, SeedProgress{Group: g.id(), DB: j.member.id, Operation: j.op, Transferred: j.done, Total: j.total,
-			Encryptor: j.member.db.keys().Encryptor})
+		in.send(j.peer.link, SeedProgress{
+			Group:       g.id(),
+			DB:          j.member.id,
+			Operation:   j.op,
+			Transferred: j.done,
+			Total:       j.total,
+			Encryptor:   j.member.db.keys().Encryptor,
+		})
 		d := j.member.db
 		if j.done < j.total {
 			if j.image == nil && j.done*seedSteps >= j.total*(seedSteps-1) && !in.cfg.Readings.SeedingKeepsLog {
@@ -220,7 +257,9 @@ func (m *member) stopSeeding(code int) {
 		if !j.row.CompletionTime.OK {
 			in.seedEnd(j.row, 200+code)
 		}
-		in.log(19494, "Server", "Automatic seeding of availability database '%s' in availability group '%s' failed with a transient error. The operation will be retried.", m.name, m.group.st.Config.Name)
+		in.log(19494, "Server",
+			"Automatic seeding of availability database '%s' in availability group '%s' failed with a transient "+
+				"error. The operation will be retried.", m.name, m.group.st.Config.Name)
 		if j.peer.link != nil && j.peer == m.group.upstream {
 			in.send(j.peer.link, SeedFailed{Group: m.group.id(), DB: m.id, Operation: j.op, Code: code})
 		}
@@ -256,11 +295,16 @@ func (g *group) seedFailed(p *peer, f SeedFailed) {
 		g.in.seedEnd(j.row, 200+f.Code)
 		switch f.Code {
 		case 5, 6, 7, 15, 21, 22, 24, 25:
-			g.in.log(19494, "Server", "Automatic seeding of availability database '%s' in availability group '%s' failed with a transient error. The operation will be retried.", m.name, g.st.Config.Name)
+			g.in.log(19494, "Server",
+				"Automatic seeding of availability database '%s' in availability group '%s' failed with a transient "+
+					"error. The operation will be retried.", m.name, g.st.Config.Name)
 			m.retrySeed()
 		default:
 			m.failed = true
-			g.in.log(19496, "Server", "Automatic seeding of availability database '%s' in availability group '%s' failed with an unrecoverable error. Correct the problem, then issue an ALTER AVAILABILITY GROUP command to set SEEDING_MODE = AUTOMATIC on the replica to restart seeding.", m.name, g.st.Config.Name)
+			g.in.log(19496, "Server",
+				"Automatic seeding of availability database '%s' in availability group '%s' failed with an "+
+					"unrecoverable error. Correct the problem, then issue an ALTER AVAILABILITY GROUP command to set "+
+					"SEEDING_MODE = AUTOMATIC on the replica to restart seeding.", m.name, g.st.Config.Name)
 		}
 	}
 }
@@ -307,7 +351,8 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 	}
 	st := in.newDatabaseState(m.name)
 	src := s.State
-	st.GUID, st.Family, st.Recovery, st.Collation, st.Compatibility, st.Created = src.GUID, src.Family, src.Recovery, src.Collation, src.Compatibility, in.wall()
+	st.GUID, st.Family, st.Recovery, st.Collation, st.Compatibility, st.Created = src.GUID, src.Family, src.Recovery,
+		src.Collation, src.Compatibility, in.wall()
 	st.BackupMarks = src.BackupMarks
 	st.Snapshot = src.Snapshot
 	st.Broker = src.Broker
@@ -361,8 +406,17 @@ func (in *Instance) PhysicalSeeding(now time.Time, id SessionID) ([]PhysicalSeed
 		if !j.running {
 			return
 		}
-		r := PhysicalSeedingRow{LocalID: j.op, RemoteID: j.op, LocalDatabaseName: j.member.name, RemoteMachineName: j.peer.replica().Server, RoleDesc: role,
-			InternalStateDesc: "ReadingAndSendingData", TransferredBytes: j.done, DatabaseBytes: j.total, StartTime: j.started}
+		r := PhysicalSeedingRow{
+			LocalID:           j.op,
+			RemoteID:          j.op,
+			LocalDatabaseName: j.member.name,
+			RemoteMachineName: j.peer.replica().Server,
+			RoleDesc:          role,
+			InternalStateDesc: "ReadingAndSendingData",
+			TransferredBytes:  j.done,
+			DatabaseBytes:     j.total,
+			StartTime:         j.started,
+		}
 		if role == "Destination" {
 			r.InternalStateDesc = "WritingBackupStream"
 		}

@@ -24,15 +24,39 @@ func serverRoles() []serverRole {
 	return []serverRole{
 		{name: "sysadmin", grants: nil},
 		{name: "securityadmin", grants: []string{"ALTER ANY LOGIN", "VIEW ANY ERROR LOG"}},
-		{name: "serveradmin", grants: []string{"SHUTDOWN", "ALTER SERVER STATE", "ALTER SETTINGS", "ALTER ANY ENDPOINT", "ALTER RESOURCES"}},
+		{
+			name: "serveradmin",
+			grants: []string{
+				"SHUTDOWN", "ALTER SERVER STATE", "ALTER SETTINGS", "ALTER ANY ENDPOINT", "ALTER RESOURCES",
+			},
+		},
 		{name: "setupadmin", grants: []string{"ALTER ANY LINKED SERVER"}},
 		{name: "processadmin", grants: []string{"ALTER ANY CONNECTION", "ALTER SERVER STATE", "SHUTDOWN"}},
 		{name: "diskadmin", grants: []string{"ALTER RESOURCES"}},
 		{name: "dbcreator", grants: []string{"CREATE ANY DATABASE", "ALTER ANY DATABASE"}},
 		{name: "bulkadmin", grants: []string{"ADMINISTER BULK OPERATIONS"}},
-		{name: "##MS_ServerStateReader##", grants: []string{"VIEW SERVER STATE", "VIEW SERVER PERFORMANCE STATE", "VIEW SERVER SECURITY STATE"}},
-		{name: "##MS_ServerStateManager##", grants: []string{"ALTER SERVER STATE", "VIEW SERVER STATE", "VIEW SERVER PERFORMANCE STATE", "VIEW SERVER SECURITY STATE"}},
-		{name: "##MS_DefinitionReader##", grants: []string{"VIEW ANY DATABASE", "VIEW ANY DEFINITION", "VIEW ANY PERFORMANCE DEFINITION", "VIEW ANY SECURITY DEFINITION"}},
+		{
+			name:   "##MS_ServerStateReader##",
+			grants: []string{"VIEW SERVER STATE", "VIEW SERVER PERFORMANCE STATE", "VIEW SERVER SECURITY STATE"},
+		},
+		{
+			name: "##MS_ServerStateManager##",
+			grants: []string{
+				"ALTER SERVER STATE",
+				"VIEW SERVER STATE",
+				"VIEW SERVER PERFORMANCE STATE",
+				"VIEW SERVER SECURITY STATE",
+			},
+		},
+		{
+			name: "##MS_DefinitionReader##",
+			grants: []string{
+				"VIEW ANY DATABASE",
+				"VIEW ANY DEFINITION",
+				"VIEW ANY PERFORMANCE DEFINITION",
+				"VIEW ANY SECURITY DEFINITION",
+			},
+		},
 		{name: "##MS_DatabaseConnector##", grants: []string{"CONNECT ANY DATABASE"}},
 		{name: "##MS_DatabaseManager##", grants: []string{"CREATE ANY DATABASE", "ALTER ANY DATABASE"}},
 		{name: "##MS_LoginManager##", grants: []string{"CREATE LOGIN", "ALTER ANY LOGIN"}},
@@ -69,7 +93,9 @@ func (st *ServerState) memberOf(login, role PrincipalID) bool {
 
 // mayAlterServerRole: ALTER ANY SERVER ROLE, ALTER or CONTROL on the role, or its owner.
 func (in *Instance) mayAlterServerRole(s *session, r *Principal) bool {
-	return in.can(s, "ALTER ANY SERVER ROLE") || r.OwnerID == s.login || in.canOn(s, ClassServerRole, principalKey(r.ID), "ALTER")
+	return in.can(s, "ALTER ANY SERVER ROLE") ||
+		r.OwnerID == s.login ||
+		in.canOn(s, ClassServerRole, principalKey(r.ID), "ALTER")
 }
 
 // serverRole finds a role that the session may see.
@@ -91,7 +117,17 @@ func (in *Instance) CreateServerRole(now time.Time, id SessionID, name, owner st
 	if st.principal(name) != nil {
 		return msg(15025, 16, 1, "The server principal '%s' already exists.", name)
 	}
-	r := &Principal{PrincipalRow: PrincipalRow{Name: name, SID: in.rnd.bytes(16), Type: "R", TypeDesc: "SERVER_ROLE", CreateDate: in.wall(), ModifyDate: in.wall(), OwnerID: s.login}}
+	r := &Principal{
+		PrincipalRow: PrincipalRow{
+			Name:       name,
+			SID:        in.rnd.bytes(16),
+			Type:       "R",
+			TypeDesc:   "SERVER_ROLE",
+			CreateDate: in.wall(),
+			ModifyDate: in.wall(),
+			OwnerID:    s.login,
+		},
+	}
 	if owner != "" {
 		o := st.principal(owner)
 		if o == nil {
@@ -155,7 +191,10 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 		verb = "drop"
 	}
 	// Members of a fixed role may add others to it.
-	if r == nil || (!in.isSysadmin(s) && (r.ID == sysadminRole || (!in.mayAlterServerRole(s, r) && !(r.IsFixedRole && st.memberOf(s.login, r.ID))))) {
+	if r == nil ||
+		(!in.isSysadmin(s) &&
+			(r.ID == sysadminRole ||
+				(!in.mayAlterServerRole(s, r) && !(r.IsFixedRole && st.memberOf(s.login, r.ID))))) {
 		return cannot("alter", "server role", role)
 	}
 	switch {

@@ -82,7 +82,8 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 	}
 	inside, err := in.entrance(r)
 	if err != nil {
-		return 0, append(Errors(Messages(err)), msg(4060, 11, 1, "Cannot open database \"%s\" requested by the login. The login failed.", r.Database),
+		return 0, append(Errors(Messages(err)),
+			msg(4060, 11, 1, "Cannot open database \"%s\" requested by the login. The login failed.", r.Database),
 			denied(38, fmt.Sprintf("Failed to open the explicitly specified database '%s'.", r.Database)))
 	}
 	p := in.stateOf(inside).login(r.User)
@@ -111,7 +112,8 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 	case p.expired(in.wall()):
 		return 0, refused(18487, "The password of the account has expired.")
 	case !in.stateOf(inside).holds(p.ID, "CONNECT SQL"):
-		return 0, denied(12, "Login-based server access validation failed with an infrastructure error. Check for previous errors.")
+		return 0, denied(12,
+			"Login-based server access validation failed with an infrastructure error. Check for previous errors.")
 	}
 	if in.cfg.SingleUser && len(in.sessions) > 0 {
 		return 0, refused(18461, "Server is in single user mode. Only one administrator can connect at this time.")
@@ -122,7 +124,8 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 		return 0, denied(12, "Only members of sysadmin can use the dedicated administrator connection.")
 	}
 	if r.Admin && slices.ContainsFunc(in.sessions, func(x *session) bool { return x.req.Admin }) {
-		return 0, msg(17810, 20, 2, "Could not connect because the maximum number of '1' dedicated administrator connections already exists.")
+		return 0, msg(17810, 20, 2,
+			"Could not connect because the maximum number of '1' dedicated administrator connections already exists.")
 	}
 	name := r.Database
 	state := 38
@@ -149,7 +152,8 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 	return s.id, nil
 }
 
-// admits returns the login of a ticket's account, or else that of the first of its groups, under the account's name. Names do not count.
+// admits returns the login of a ticket's account, or else that of the first of its groups, under the
+// account's name. Names do not count.
 func (st *ServerState) admits(r LoginRequest) *Principal {
 	for _, sid := range r.SIDs {
 		if p := st.principalBySID(sid); p != nil && (p.Type == "U" || p.Type == "G") {
@@ -200,7 +204,10 @@ func (in *Instance) ResetSession(now time.Time, id SessionID) error {
 	s := in.session(id)
 	in.rollback(s)
 	if len(s.before) > 0 {
-		return msg(18059, 16, 1, "The connection has been dropped because the principal that opened it subsequently assumed a new security context, and then tried to reset the connection under its impersonated security context. This scenario is not supported. See \"Impersonation Overview\" in Books Online.")
+		return msg(18059, 16, 1,
+			"The connection has been dropped because the principal that opened it subsequently assumed a new "+
+				"security context, and then tried to reset the connection under its impersonated security context. "+
+				"This scenario is not supported. See \"Impersonation Overview\" in Books Online.")
 	}
 	s.context = nil
 	s.db = s.firstDB
@@ -219,7 +226,9 @@ func (in *Instance) enter(s *session, d *database, name string) error {
 		return err
 	}
 	if !in.isUser(s, d) {
-		return msg(916, 14, 2, "The server principal \"%s\" is not able to access the database \"%s\" under the current security context.", s.principal.Name, d.state.Name)
+		return msg(916, 14, 2,
+			"The server principal \"%s\" is not able to access the database \"%s\" under the current security context.",
+			s.principal.Name, d.state.Name)
 	}
 	return in.admitted(s, d)
 }
@@ -252,7 +261,8 @@ func (in *Instance) SetSessionContext(now time.Time, id SessionID, key, value st
 	s := in.session(id)
 	k := foldName(key)
 	if s.context[k].readOnly {
-		return msg(15664, 16, 1, "Cannot set key '%s' in the session context. The key has been set as read_only for this session.", key)
+		return msg(15664, 16, 1,
+			"Cannot set key '%s' in the session context. The key has been set as read_only for this session.", key)
 	}
 	if s.context == nil {
 		s.context = map[string]contextValue{}

@@ -48,7 +48,13 @@ func (m *member) shipAt(p *peer, c *copyState, gigabyte time.Duration) {
 			c.sending = m.group.in.startTask(0, takes, func() { m.shipTo(p, c) })
 		}
 	}
-	m.group.in.send(p.link, LogData{Group: m.group.id(), DB: m.id, Prev: c.sent, Records: records, Marks: m.db.state.BackupMarks})
+	m.group.in.send(p.link, LogData{
+		Group:   m.group.id(),
+		DB:      m.id,
+		Prev:    c.sent,
+		Records: records,
+		Marks:   m.db.state.BackupMarks,
+	})
 	c.sent, c.sentAt = m.db.end, m.group.in.wall()
 	if len(records) > 0 {
 		c.sent = records[len(records)-1].LSN
@@ -116,7 +122,12 @@ func (g *group) logAcked(p *peer, a LogAck) {
 // configuration commit, and from the moment of the proposal on commits wait for them.
 func (m *member) catchUp() {
 	g := m.group
-	if g.role != RolePrimary || g.superseded || m.db == nil || m.db.content == nil || g.promoting != 0 || g.local().Availability != SynchronousCommit {
+	if g.role != RolePrimary ||
+		g.superseded ||
+		m.db == nil ||
+		m.db.content == nil ||
+		g.promoting != 0 ||
+		g.local().Availability != SynchronousCommit {
 		return
 	}
 	i := m.index()
@@ -124,7 +135,12 @@ func (m *member) catchUp() {
 	for _, p := range g.peers {
 		c := p.copies[i]
 		r := p.replica()
-		if !p.attached || !c.live || c.marking || c.undoTo != 0 || r.Availability != SynchronousCommit || r.synchronised(m.id) {
+		if !p.attached ||
+			!c.live ||
+			c.marking ||
+			c.undoTo != 0 ||
+			r.Availability != SynchronousCommit ||
+			r.synchronised(m.id) {
 			continue
 		}
 		// A database that waits for this copy takes no log that could end its waiting.
@@ -247,7 +263,10 @@ func (m *member) acknowledge() {
 // then, readers neither. It concerns this database alone, not its group.
 func (m *member) short() bool {
 	g := m.group
-	if g.in.cfg.Readings.UnmetWaits || m.db == nil || g.role != RolePrimary || g.local().Availability != SynchronousCommit {
+	if g.in.cfg.Readings.UnmetWaits ||
+		m.db == nil ||
+		g.role != RolePrimary ||
+		g.local().Availability != SynchronousCommit {
 		return false
 	}
 	required := m.required()
@@ -259,7 +278,9 @@ func (m *member) short() bool {
 }
 
 func lacksQuorum(name string) error {
-	return msg(988, 14, 1, "Unable to access database '%s' because it lacks a quorum of nodes for high availability. Try the operation again later.", name)
+	return msg(988, 14, 1,
+		"Unable to access database '%s' because it lacks a quorum of nodes for high availability. "+
+			"Try the operation again later.", name)
 }
 
 // giveUp ends the commits that wait for more secondaries than there are, and their sessions. What they
@@ -279,7 +300,23 @@ func (m *member) giveUp() {
 		}
 		if w := c.wait; w != nil && !w.done {
 			s := w.session
-			in.complete(w, Errors{msg(3303, 16, 1, "Remote harden of transaction 'user_transaction' (ID 0x%016x 0000:%08x) started at %s in database '%s' at LSN (%d) failed.", uint64(c.record.LSN), uint32(c.record.LSN), c.record.Time.Format("Jan _2 2006  3:04PM"), m.name, c.record.LSN), killedError()}) //nolint:gosec // numbers to look at
+			in.complete(
+				w,
+				Errors{
+					msg(
+						3303,
+						16,
+						1,
+						"Remote harden of transaction 'user_transaction' (ID 0x%016x 0000:%08x) started at %s in database '%s' at LSN (%d) failed.",
+						uint64(c.record.LSN),
+						uint32(c.record.LSN),
+						c.record.Time.Format("Jan _2 2006  3:04PM"),
+						m.name,
+						c.record.LSN,
+					),
+					killedError(),
+				},
+			) //nolint:gosec // numbers to look at
 			in.kill(func(x *session) bool { return x == s }, killedError())
 		}
 		in.release(c)
@@ -300,12 +337,17 @@ func (in *Instance) checkpointMember(m *member) {
 // truncatable tells whether no replica needs the log any more.
 func (m *member) truncatable() bool {
 	g := m.group
-	if m.db == nil || len(m.db.commits) > 0 || g.role != RolePrimary || slices.ContainsFunc(m.jobs, func(j *seedJob) bool { return j.image == nil }) {
+	if m.db == nil ||
+		len(m.db.commits) > 0 ||
+		g.role != RolePrimary ||
+		slices.ContainsFunc(m.jobs, func(j *seedJob) bool { return j.image == nil }) {
 		return false
 	}
 	for _, p := range g.peers {
 		c := p.copyOf(m)
-		if p.replica().Availability != ConfigurationOnly && slices.Contains(p.replica().JoinedDBs, m.id) && (!c.live || c.hardened < m.db.end) {
+		if p.replica().Availability != ConfigurationOnly &&
+			slices.Contains(p.replica().JoinedDBs, m.id) &&
+			(!c.live || c.hardened < m.db.end) {
 			return false
 		}
 	}

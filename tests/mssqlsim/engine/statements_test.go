@@ -48,8 +48,12 @@ func (s *session) createTable(db string) {
 }
 
 func table() engine.Table {
-	return engine.Table{Schema: "dbo", Name: "t", Columns: []engine.Column{{Name: "k", Type: sqltypes.TInt}, {Name: "v", Type: sqltypes.TInt}},
-		Keys: []engine.Key{{Name: "pk", Columns: []int{0}, Primary: true, Unique: true}}}
+	return engine.Table{
+		Schema:  "dbo",
+		Name:    "t",
+		Columns: []engine.Column{{Name: "k", Type: sqltypes.TInt}, {Name: "v", Type: sqltypes.TInt}},
+		Keys:    []engine.Key{{Name: "pk", Columns: []int{0}, Primary: true, Unique: true}},
+	}
 }
 
 // insert starts INSERT INTO t VALUES (k, k) as a transaction of its own.
@@ -72,7 +76,10 @@ func (s *session) insert(db string, k int) (engine.WaitID, error) {
 			in.Rollback(now, id)
 			return 0, errors.Join(err, errors.New("the table is locked"))
 		}
-		if _, err := in.Insert(now, id, d, t.ID, engine.Row{sqltypes.NewInt(int32(k)), sqltypes.NewInt(int32(k))}); err != nil {
+		if _, err := in.Insert(now, id, d, t.ID, engine.Row{
+			sqltypes.NewInt(int32(k)),
+			sqltypes.NewInt(int32(k)),
+		}); err != nil {
 			in.Rollback(now, id)
 			return 0, err
 		}
@@ -127,7 +134,12 @@ func (c *cluster) endpoints(nodes ...*node) {
 			return errors.Join(
 				in.CreateMasterKey(now, id, "Passw0rd!key"),
 				in.CreateCertificate(now, id, engine.CertificateSpec{Name: "cert_" + n.name, Subject: "CN=" + n.name}),
-				in.CreateEndpoint(now, id, engine.EndpointSpec{Name: "hadr", State: ptr(engine.EndpointStarted), Port: ptr(5022), Certificate: ptr("cert_" + n.name)}))
+				in.CreateEndpoint(now, id, engine.EndpointSpec{
+					Name:        "hadr",
+					State:       ptr(engine.EndpointStarted),
+					Port:        ptr(5022),
+					Certificate: ptr("cert_" + n.name),
+				}))
 		})
 	}
 	for _, n := range nodes {
@@ -154,7 +166,13 @@ func (n *node) trust(o *node, cert string) {
 			in.CreateLogin(now, id, engine.LoginSpec{Name: user, Password: ptr("Passw0rd!peer")}),
 			in.CreateUser(now, id, engine.UserSpec{Name: user, Login: ptr(user)}),
 			in.CreateCertificate(now, id, engine.CertificateSpec{Name: cert, Authorization: user, DER: der}),
-			in.GrantPermission(now, id, engine.GrantSpec{Verb: engine.Grant, Permissions: []string{"CONNECT"}, Class: engine.ClassEndpoint, Object: "hadr", To: []string{user}}))
+			in.GrantPermission(now, id, engine.GrantSpec{
+				Verb:        engine.Grant,
+				Permissions: []string{"CONNECT"},
+				Class:       engine.ClassEndpoint,
+				Object:      "hadr",
+				To:          []string{user},
+			}))
 	})
 }
 

@@ -1,7 +1,7 @@
 package engine
 
-// DamagedDatabases lists the databases with a damaged page, for msdb.dbo.suspect_pages. A real server has the row only after
-// something has read the page.
+// DamagedDatabases lists the databases with a damaged page, for msdb.dbo.suspect_pages. A real server has the row only
+// after something has read the page.
 func (in *Instance) DamagedDatabases() []DatabaseID {
 	var ids []DatabaseID
 	for _, d := range in.dbs {

@@ -114,7 +114,9 @@ func (in *Instance) Commit(now time.Time, id SessionID) (WaitID, error) {
 	for _, p := range t.parts {
 		err := in.usable(s, p.db, true)
 		if err == nil && (in.faults.diskFull || in.logIsFull(p.db, pageBytes)) {
-			err = msg(9002, 17, 4, "The transaction log for database '%s' is full due to 'NOTHING' and the holdup lsn is (%d).", p.db.state.Name, p.db.applied)
+			err = msg(9002, 17, 4,
+				"The transaction log for database '%s' is full due to 'NOTHING' and the holdup lsn is (%d).",
+				p.db.state.Name, p.db.applied)
 		}
 		if err != nil {
 			in.unlock(t)
@@ -282,7 +284,13 @@ func (p *part) overlay(id ObjectID) *overlay {
 }
 
 func newOverlay(def *Table, base *tableData) *overlay {
-	return &overlay{base: base, def: def, nextRow: 1, added: make([]map[string]RowID, len(def.Keys)), removed: make([]map[string]bool, len(def.Keys))}
+	return &overlay{
+		base:    base,
+		def:     def,
+		nextRow: 1,
+		added:   make([]map[string]RowID, len(def.Keys)),
+		removed: make([]map[string]bool, len(def.Keys)),
+	}
 }
 
 // lookup finds the row with a key value in the transaction's view.
@@ -370,9 +378,13 @@ func (o *overlay) conflict(id RowID, r Row) error {
 			if k.Primary {
 				kind = "PRIMARY KEY"
 			}
-			return msg(2627, 14, 1, "Violation of %s constraint '%s'. Cannot insert duplicate key in object '%s'. The duplicate key value is (%s).", kind, k.Name, table, text)
+			return msg(2627, 14, 1,
+				"Violation of %s constraint '%s'. Cannot insert duplicate key in object '%s'. "+
+					"The duplicate key value is (%s).", kind, k.Name, table, text)
 		}
-		return msg(2601, 14, 1, "Cannot insert duplicate key row in object '%s' with unique index '%s'. The duplicate key value is (%s).", table, k.Name, text)
+		return msg(2601, 14, 1,
+			"Cannot insert duplicate key row in object '%s' with unique index '%s'. The duplicate key value is (%s).",
+			table, k.Name, text)
 	}
 	return nil
 }

@@ -43,7 +43,9 @@ func (t *Transfer) failed(err error) error { return terminated(t.command, err) }
 
 // busy tells whether a transfer of the database that which selects is under way.
 func (d *database) busy(which func(*Transfer) bool) bool {
-	return slices.ContainsFunc(d.transfers, func(t *Transfer) bool { return !t.session.dead && !t.succeeded && which(t) })
+	return slices.ContainsFunc(d.transfers, func(t *Transfer) bool {
+		return !t.session.dead && !t.succeeded && which(t)
+	})
 }
 
 func anyTransfer(*Transfer) bool  { return true }
@@ -51,7 +53,10 @@ func dataBackup(t *Transfer) bool { return t.backup != nil && t.backup.spec.Kind
 func logBackup(t *Transfer) bool  { return t.backup != nil && t.backup.spec.Kind == BackupLog }
 
 func serialized() *Error {
-	return msg(3023, 16, 2, "Backup, file manipulation operations (such as ALTER DATABASE ADD FILE) and encryption changes on a database must be serialized. Reissue the statement after the current backup or file manipulation operation is completed.")
+	return msg(3023, 16, 2,
+		"Backup, file manipulation operations (such as ALTER DATABASE ADD FILE) and encryption changes on a database "+
+			"must be serialized. Reissue the statement after the current backup or file manipulation "+
+			"operation is completed.")
 }
 
 // deviceRate is the speed of backup devices in bytes a second; 0 means that they take no time.
@@ -112,7 +117,9 @@ func (in *Instance) EndTransfer(now time.Time, t *Transfer) {
 		return
 	}
 	if !t.succeeded {
-		in.logError("Backup", msg(3041, 16, 1, "BACKUP failed to complete the command %s %s. Check the backup application log for detailed messages.", t.command, d.state.Name))
+		in.logError("Backup", msg(3041, 16, 1,
+			"BACKUP failed to complete the command %s %s. Check the backup application log for detailed messages.",
+			t.command, d.state.Name))
 	}
 	if t.backup.announced && d.member != nil {
 		d.member.announce()
@@ -142,21 +149,25 @@ func (in *Instance) processed(t *Transfer, set *BackupSetRow) Errors {
 		if set.Type == typeLog {
 			file = set.Files[1].Name
 		}
-		l = append(l, msg(4035, 0, 1, "Processed %d pages for database '%s', file '%s' on file %d.", pages, t.db.state.Name, file, set.Position))
+		l = append(l, msg(4035, 0, 1, "Processed %d pages for database '%s', file '%s' on file %d.",
+			pages, t.db.state.Name, file, set.Position))
 	}
 	what := t.command
 	if t.backup != nil && set.Type == typeDifferential {
 		what += " WITH DIFFERENTIAL"
 	}
 	seconds := max(in.now.Sub(t.began).Seconds(), 0.001)
-	return append(l, msg(3014, 0, 1, "%s successfully processed %d pages in %.3f seconds (%.3f MB/sec).", what, pages, seconds, float64(pages)/128/seconds))
+	return append(l, msg(3014, 0, 1, "%s successfully processed %d pages in %.3f seconds (%.3f MB/sec).",
+		what, pages, seconds, float64(pages)/128/seconds))
 }
 
 // freshGUID makes a GUID for a backup or a restore. It leaves the instance's random stream alone, on which the
 // schedules of tests depend, and differs between two clones of a volume.
 func (in *Instance) freshGUID() GUID {
 	in.fresh++
-	r := random{s: mix(mix(in.srv.Seed, uint64(in.srv.Starts)<<32+in.fresh), mix(uint64(in.now.UnixNano()), in.cfg.Seed))}
+	r := random{
+		s: mix(mix(in.srv.Seed, uint64(in.srv.Starts)<<32+in.fresh), mix(uint64(in.now.UnixNano()), in.cfg.Seed)),
+	}
 	return r.guid()
 }
 

@@ -18,5 +18,9 @@ func (g *group) awaitsUpgrade() bool { return g.role == RoleSecondary && g.in.cf
 func (p *peer) tooOld() bool { return p.status.Major != 0 && p.status.Major < p.group.in.cfg.Major }
 
 func (g *group) err41191() *Error {
-	return msg(41191, 16, 1, "The local availability replica of availability group '%s' cannot become the primary replica. The last-known primary availability replica is of a higher version than the local availability replica. Upgrade the local instance of SQL Server to the same or later version as the one on which the current primary availability replica is running, and then retry the command.", g.st.Config.Name)
+	return msg(41191, 16, 1,
+		"The local availability replica of availability group '%s' cannot become the primary replica. "+
+			"The last-known primary availability replica is of a higher version than the local availability replica. "+
+			"Upgrade the local instance of SQL Server to the same or later version as the one on which the current "+
+			"primary availability replica is running, and then retry the command.", g.st.Config.Name)
 }

@@ -41,11 +41,27 @@ func (in *Instance) AvailabilityGroups(now time.Time, id SessionID) []Availabili
 			continue
 		}
 		c := g.st.Config
-		l = append(l, AvailabilityGroupRow{GroupID: c.GroupID, Name: c.Name, ResourceID: strings.ToLower(c.ResourceID.String()), ResourceGroupID: strings.ToLower(c.ResourceID.String()),
-			FailureConditionLevel: c.FailureLevel, HealthCheckTimeout: int(c.HealthTimeout), BackupPreference: c.BackupPreference,
-			BackupPreferenceDesc: [...]string{"primary", "secondary_only", "secondary", "none"}[c.BackupPreference&3], BasicFeatures: c.Basic, DTC: c.DTCPerDB, DBFailover: c.DBFailover,
-			ClusterType: uint8(c.ClusterType), ClusterTypeDesc: in.clusterTypeDesc(c.ClusterType), RequiredSecondariesToCommit: c.Required,
-			SequenceNumber: c.Sequence, IsContained: c.Contained, IsDistributed: c.Distributed})
+		l = append(l, AvailabilityGroupRow{
+			GroupID:               c.GroupID,
+			Name:                  c.Name,
+			ResourceID:            strings.ToLower(c.ResourceID.String()),
+			ResourceGroupID:       strings.ToLower(c.ResourceID.String()),
+			FailureConditionLevel: c.FailureLevel,
+			HealthCheckTimeout:    int(c.HealthTimeout),
+			BackupPreference:      c.BackupPreference,
+			BackupPreferenceDesc: [...]string{
+				"primary", "secondary_only", "secondary", "none",
+			}[c.BackupPreference&3],
+			BasicFeatures:               c.Basic,
+			DTC:                         c.DTCPerDB,
+			DBFailover:                  c.DBFailover,
+			ClusterType:                 uint8(c.ClusterType),
+			ClusterTypeDesc:             in.clusterTypeDesc(c.ClusterType),
+			RequiredSecondariesToCommit: c.Required,
+			SequenceNumber:              c.Sequence,
+			IsContained:                 c.Contained,
+			IsDistributed:               c.Distributed,
+		})
 	}
 	return l
 }
@@ -73,11 +89,26 @@ func (in *Instance) AvailabilityReplicas(now time.Time, id SessionID) []Availabi
 		for i := range g.st.Config.Replicas {
 			r := &g.st.Config.Replicas[i]
 			local := r.ID == g.st.Replica
-			row := AvailabilityReplicaRow{ReplicaID: r.ID, GroupID: g.id(), ReplicaServerName: r.Server, EndpointURL: r.EndpointURL, AvailabilityMode: uint8(r.Availability),
-				AvailabilityModeDesc: availabilityName(r.Availability), FailoverMode: uint8(r.Failover), FailoverModeDesc: [...]string{"AUTOMATIC", "MANUAL", "EXTERNAL"}[r.Failover],
-				SessionTimeout: r.SessionTimeout, PrimaryConnections: r.PrimaryConnections, PrimaryConnectionsDesc: map[uint8]string{2: "ALL", 3: "READ_WRITE"}[r.PrimaryConnections],
-				SecondaryConnections: r.SecondaryConnections, SecondaryConnectionsDesc: [...]string{"NO", "READ_ONLY", "ALL"}[r.SecondaryConnections%3],
-				BackupPriority: r.BackupPriority, ReadOnlyRoutingURL: url(r.ReadOnlyRoutingURL), ReadWriteRoutingURL: url(r.ReadWriteRoutingURL), SeedingMode: 1, SeedingModeDesc: "MANUAL"}
+			row := AvailabilityReplicaRow{
+				ReplicaID:                r.ID,
+				GroupID:                  g.id(),
+				ReplicaServerName:        r.Server,
+				EndpointURL:              r.EndpointURL,
+				AvailabilityMode:         uint8(r.Availability),
+				AvailabilityModeDesc:     availabilityName(r.Availability),
+				FailoverMode:             uint8(r.Failover),
+				FailoverModeDesc:         [...]string{"AUTOMATIC", "MANUAL", "EXTERNAL"}[r.Failover],
+				SessionTimeout:           r.SessionTimeout,
+				PrimaryConnections:       r.PrimaryConnections,
+				PrimaryConnectionsDesc:   map[uint8]string{2: "ALL", 3: "READ_WRITE"}[r.PrimaryConnections],
+				SecondaryConnections:     r.SecondaryConnections,
+				SecondaryConnectionsDesc: [...]string{"NO", "READ_ONLY", "ALL"}[r.SecondaryConnections%3],
+				BackupPriority:           r.BackupPriority,
+				ReadOnlyRoutingURL:       url(r.ReadOnlyRoutingURL),
+				ReadWriteRoutingURL:      url(r.ReadWriteRoutingURL),
+				SeedingMode:              1,
+				SeedingModeDesc:          "MANUAL",
+			}
 			if r.SeedingAutomatic {
 				row.SeedingMode = 0
 				row.SeedingModeDesc = "AUTOMATIC"
@@ -116,7 +147,9 @@ func (m *member) syncState(p *peer) uint8 {
 				return syncNone
 			case m.undoTo != 0:
 				return syncInitialising
-			case g.local().Availability == SynchronousCommit && g.local().synchronised(m.id) && g.st.Committed >= cfg.Sequence:
+			case g.local().Availability == SynchronousCommit &&
+				g.local().synchronised(m.id) &&
+				g.st.Committed >= cfg.Sequence:
 				return synchronised
 			case g.local().Availability == SynchronousCommit && g.local().synchronised(m.id):
 				return synchronised
@@ -132,7 +165,10 @@ func (m *member) syncState(p *peer) uint8 {
 	case c.undoTo != 0:
 		return syncInitialising
 	}
-	if r := g.committed.replica(p.id); r != nil && r.synchronised(m.id) && r.Availability == SynchronousCommit && cfg.replica(p.id).synchronised(m.id) {
+	if r := g.committed.replica(p.id); r != nil &&
+		r.synchronised(m.id) &&
+		r.Availability == SynchronousCommit &&
+		cfg.replica(p.id).synchronised(m.id) {
 		return synchronised
 	}
 	return syncing
@@ -242,10 +278,24 @@ func (g *group) localState(r *Replica) ReplicaStateRow {
 	case g.role == RoleResolving:
 		op = 3
 	}
-	row := ReplicaStateRow{ReplicaID: r.ID, GroupID: g.id(), IsLocal: true, Role: Some(uint8(g.role)), RoleDesc: Some(roleNames[g.role]),
-		OperationalState: Some(op), OperationalStateDesc: Some([...]string{"PENDING_FAILOVER", "PENDING", "ONLINE", "OFFLINE", "FAILED", "FAILED_NO_QUORUM"}[op]),
-		ConnectedState: Some(uint8(1)), ConnectedStateDesc: Some("CONNECTED"), RecoveryHealth: rec, RecoveryHealthDesc: recoveryName(rec),
-		SynchronizationHealth: Some(h), SynchronizationDesc: Some(healthNames[h]), WriteLeaseRemainingTicks: Some(g.leaseRemaining())}
+	row := ReplicaStateRow{
+		ReplicaID:        r.ID,
+		GroupID:          g.id(),
+		IsLocal:          true,
+		Role:             Some(uint8(g.role)),
+		RoleDesc:         Some(roleNames[g.role]),
+		OperationalState: Some(op),
+		OperationalStateDesc: Some([...]string{
+			"PENDING_FAILOVER", "PENDING", "ONLINE", "OFFLINE", "FAILED", "FAILED_NO_QUORUM",
+		}[op]),
+		ConnectedState:           Some(uint8(1)),
+		ConnectedStateDesc:       Some("CONNECTED"),
+		RecoveryHealth:           rec,
+		RecoveryHealthDesc:       recoveryName(rec),
+		SynchronizationHealth:    Some(h),
+		SynchronizationDesc:      Some(healthNames[h]),
+		WriteLeaseRemainingTicks: Some(g.leaseRemaining()),
+	}
 	if g.role == RoleResolving && g.leaseOn() && g.leaseEnd.IsZero() {
 		row.WriteLeaseRemainingTicks = Opt[int64]{} // after a restart
 	}
@@ -267,7 +317,8 @@ func (g *group) localState(r *Replica) ReplicaStateRow {
 
 func (row *ReplicaStateRow) fillError(p *peer) {
 	if p.errNum != 0 {
-		row.LastConnectErrorNumber, row.LastConnectErrorText, row.LastConnectErrorTime = Some(p.errNum), Some(p.errText), Some(p.errAt)
+		row.LastConnectErrorNumber, row.LastConnectErrorText, row.LastConnectErrorTime = Some(p.errNum),
+			Some(p.errText), Some(p.errAt)
 	}
 }
 
@@ -279,7 +330,8 @@ func (g *group) remoteState(r *Replica, p *peer) ReplicaStateRow {
 	if p.attached {
 		connected = 1
 	}
-	row.ConnectedState, row.ConnectedStateDesc = Some(connected), Some([...]string{"DISCONNECTED", "CONNECTED"}[connected])
+	row.ConnectedState, row.ConnectedStateDesc = Some(connected),
+		Some([...]string{"DISCONNECTED", "CONNECTED"}[connected])
 	// A primary never calls another replica PRIMARY, nor one that it has lost RESOLVING.
 	role := RoleSecondary
 	if !p.attached && p.link != nil && p.known && p.status.Role == RoleResolving {
@@ -373,12 +425,31 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 	h := syncHealth(g.local().Availability, st)
 	status := g.in.status(d)
 	primary := g.role == RolePrimary
-	row := DatabaseReplicaStateRow{DatabaseID: d.state.ID, GroupID: g.id(), ReplicaID: g.st.Replica, GroupDatabaseID: m.id, IsLocal: true, IsPrimaryReplica: Some(primary),
-		SynchronizationState: st, SynchronizationStateDesc: syncNames[st], IsCommitParticipant: Some(primary), SynchronizationHealth: h, SynchronizationHealthDesc: healthNames[h],
-		DatabaseState: Some(status), DatabaseStateDesc: Some(databaseStateNames[status]), IsSuspended: d.state.Suspended,
-		RecoveryLSN: optLSN(g.in.recoveryLSN(d)), TruncationLSN: optLSN(d.image.LSN), LastHardenedLSN: optLSN(g.in.hardenedLSN(d.end)), LastHardenedTime: Some(d.endTime),
-		EndOfLogLSN: optLSN(d.next), LastCommitLSN: optLSN(d.applied), LastCommitTime: Some(d.appliedTime), LowWaterMarkForGhosts: Some(int64(d.applied / lsnBlock)),
-		FilestreamSendRate: Some(int64(0))}
+	row := DatabaseReplicaStateRow{
+		DatabaseID:                d.state.ID,
+		GroupID:                   g.id(),
+		ReplicaID:                 g.st.Replica,
+		GroupDatabaseID:           m.id,
+		IsLocal:                   true,
+		IsPrimaryReplica:          Some(primary),
+		SynchronizationState:      st,
+		SynchronizationStateDesc:  syncNames[st],
+		IsCommitParticipant:       Some(primary),
+		SynchronizationHealth:     h,
+		SynchronizationHealthDesc: healthNames[h],
+		DatabaseState:             Some(status),
+		DatabaseStateDesc:         Some(databaseStateNames[status]),
+		IsSuspended:               d.state.Suspended,
+		RecoveryLSN:               optLSN(g.in.recoveryLSN(d)),
+		TruncationLSN:             optLSN(d.image.LSN),
+		LastHardenedLSN:           optLSN(g.in.hardenedLSN(d.end)),
+		LastHardenedTime:          Some(d.endTime),
+		EndOfLogLSN:               optLSN(d.next),
+		LastCommitLSN:             optLSN(d.applied),
+		LastCommitTime:            Some(d.appliedTime),
+		LowWaterMarkForGhosts:     Some(int64(d.applied / lsnBlock)),
+		FilestreamSendRate:        Some(int64(0)),
+	}
 	if d.state.Suspended {
 		row.SuspendReason, row.SuspendReasonDesc = Some(d.shownReason()), Some(suspendReasons[d.shownReason()])
 	}
@@ -388,9 +459,11 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 	if primary {
 		row.QuorumCommitLSN, row.QuorumCommitTime = optLSN(d.applied), Some(d.appliedTime)
 	} else {
-		row.LastReceivedLSN, row.LastRedoneLSN, row.LastRedoneTime = optLSN(d.next), optLSN(g.in.redone(d)), Some(d.endTime)
+		row.LastReceivedLSN, row.LastRedoneLSN, row.LastRedoneTime = optLSN(d.next), optLSN(g.in.redone(d)),
+			Some(d.endTime)
 		row.LastCommitLSN, row.LastCommitTime = optLSN(d.end), Some(d.endTime)
-		row.LogSendQueueSize, row.LogSendRate, row.RedoQueueSize, row.RedoRate = Some(int64(0)), Some(int64(0)), Some(g.in.redoQueue(d)>>10), Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
+		row.LogSendQueueSize, row.LogSendRate, row.RedoQueueSize, row.RedoRate = Some(int64(0)), Some(int64(0)),
+			Some(g.in.redoQueue(d)>>10), Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
 		row.SecondaryLagSeconds = Some(int64(0))
 		if !m.received.IsZero() {
 			row.LastReceivedTime = Some(m.received)
@@ -417,9 +490,20 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 	c := p.copyOf(m)
 	st := m.syncState(p)
 	h := syncHealth(p.replica().Availability, st)
-	row := DatabaseReplicaStateRow{DatabaseID: d.state.ID, GroupID: g.id(), ReplicaID: p.id, GroupDatabaseID: m.id, IsPrimaryReplica: Some(false),
-		SynchronizationState: st, SynchronizationStateDesc: syncNames[st], IsCommitParticipant: Some(st == synchronised), SynchronizationHealth: h,
-		SynchronizationHealthDesc: healthNames[h], IsSuspended: c.suspended, FilestreamSendRate: Some(int64(0))}
+	row := DatabaseReplicaStateRow{
+		DatabaseID:                d.state.ID,
+		GroupID:                   g.id(),
+		ReplicaID:                 p.id,
+		GroupDatabaseID:           m.id,
+		IsPrimaryReplica:          Some(false),
+		SynchronizationState:      st,
+		SynchronizationStateDesc:  syncNames[st],
+		IsCommitParticipant:       Some(st == synchronised),
+		SynchronizationHealth:     h,
+		SynchronizationHealthDesc: healthNames[h],
+		IsSuspended:               c.suspended,
+		FilestreamSendRate:        Some(int64(0)),
+	}
 	if c.suspended {
 		row.SuspendReason, row.SuspendReasonDesc = Some(c.reason), Some(suspendReasons[c.reason])
 	}
@@ -428,12 +512,15 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 		queue += int64(r.Bytes)
 	}
 	if c.hardened != 0 {
-		row.LastSentLSN, row.LastReceivedLSN, row.LastHardenedLSN = optLSN(c.sent), optLSN(c.hardened), optLSN(c.hardened)
+		row.LastSentLSN, row.LastReceivedLSN, row.LastHardenedLSN = optLSN(c.sent), optLSN(c.hardened),
+			optLSN(c.hardened)
 		row.LastRedoneLSN, row.LastCommitLSN, row.EndOfLogLSN = optLSN(c.redone), optLSN(c.redone), optLSN(c.hardened)
 		row.LogSendQueueSize, row.RedoQueueSize = Some(queue/1024), Some(c.redoQueue/1024)
-		row.LogSendRate, row.RedoRate = Some(rateKB(g.in.cfg.Timings.ShipGigabyte)), Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
+		row.LogSendRate, row.RedoRate = Some(rateKB(g.in.cfg.Timings.ShipGigabyte)),
+			Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
 		if !c.hardenedAt.IsZero() {
-			row.LastHardenedTime, row.LastReceivedTime, row.LastRedoneTime, row.LastCommitTime = Some(c.hardenedAt), Some(c.hardenedAt), Some(c.hardenedAt), Some(c.hardenedAt)
+			row.LastHardenedTime, row.LastReceivedTime, row.LastRedoneTime, row.LastCommitTime = Some(c.hardenedAt),
+				Some(c.hardenedAt), Some(c.hardenedAt), Some(c.hardenedAt)
 		}
 		if !c.sentAt.IsZero() {
 			row.LastSentTime = Some(c.sentAt)
@@ -477,8 +564,13 @@ func (in *Instance) DatabaseClusterStates(now time.Time, id SessionID) ([]Databa
 				continue
 			}
 			for _, m := range g.members {
-				row := DatabaseClusterStateRow{ReplicaID: r.ID, GroupDatabaseID: m.id, DatabaseName: m.name,
-					IsFailoverReady: r.synchronised(m.id) && r.Availability == SynchronousCommit, IsDatabaseJoined: slices.Contains(r.JoinedDBs, m.id)}
+				row := DatabaseClusterStateRow{
+					ReplicaID:        r.ID,
+					GroupDatabaseID:  m.id,
+					DatabaseName:     m.name,
+					IsFailoverReady:  r.synchronised(m.id) && r.Availability == SynchronousCommit,
+					IsDatabaseJoined: slices.Contains(r.JoinedDBs, m.id),
+				}
 				if r.ID == g.st.Replica && m.db != nil {
 					row.RecoveryLSN, row.TruncationLSN = optLSN(in.recoveryLSN(m.db)), optLSN(m.db.image.LSN)
 				}
@@ -501,7 +593,12 @@ func (in *Instance) ReplicaClusterStates(now time.Time, id SessionID) ([]Replica
 	for _, g := range in.groups {
 		for i := range g.st.Config.Replicas {
 			r := &g.st.Config.Replicas[i]
-			row := ReplicaClusterStateRow{ReplicaID: r.ID, ReplicaServerName: r.Server, GroupID: g.id(), JoinStateDesc: "NOT_JOINED"}
+			row := ReplicaClusterStateRow{
+				ReplicaID:         r.ID,
+				ReplicaServerName: r.Server,
+				GroupID:           g.id(),
+				JoinStateDesc:     "NOT_JOINED",
+			}
 			if r.Joined {
 				row.JoinState = 1
 				row.JoinStateDesc = "JOINED_STANDALONE_INSTANCE"
@@ -538,7 +635,13 @@ func (in *Instance) GroupListeners(now time.Time, id SessionID) []ListenerRow {
 			continue
 		}
 		for _, x := range g.st.Config.Listeners {
-			l = append(l, ListenerRow{GroupID: g.id(), ListenerID: strings.ToLower(x.ID.String()), DNSName: x.DNSName, Port: x.Port, IsConformant: true})
+			l = append(l, ListenerRow{
+				GroupID:      g.id(),
+				ListenerID:   strings.ToLower(x.ID.String()),
+				DNSName:      x.DNSName,
+				Port:         x.Port,
+				IsConformant: true,
+			})
 		}
 	}
 	return l
@@ -550,20 +653,32 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 	in.begin(now)
 	s := in.session(id)
 	if !in.can(s, "VIEW SERVER STATE") {
-		return nil, Errors{msg(300, 14, 1, "VIEW SERVER STATE permission was denied on object 'server', database 'master'."),
-			msg(297, 16, 1, "The user does not have permission to perform this action.")}
+		return nil, Errors{
+			msg(300, 14, 1, "VIEW SERVER STATE permission was denied on object 'server', database 'master'."),
+			msg(297, 16, 1, "The user does not have permission to perform this action."),
+		}
 	}
 	t := in.wall()
 	data := map[string]string{
-		"system":           `<system spinlockBackoffs="0" sickSpinlockType="none" sickSpinlockTypeAfterAv="none" latchWarnings="0" isAccessViolationOccurred="0" writeAccessViolationCount="0" totalDumpRequests="0" intervalDumpRequests="0" nonYieldingTasksReported="0" pageFaults="0" systemCpuUtilization="1" sqlCpuUtilization="1" BadPagesDetected="0" BadPagesFixed="0"/>`,
-		"resource":         `<resource lastNotification="RESOURCE_MEMPHYSICAL_HIGH" outOfMemoryExceptions="0" isAnyPoolOutOfMemory="0" processOutOfMemoryPeriod="0"><memoryReport name="Process/System Counts" unit="Value"/></resource>`,
-		"query_processing": fmt.Sprintf(`<queryProcessing maxWorkers="512" workersCreated="%d" workersIdle="20" tasksCompletedWithinInterval="10" pendingTasks="0" oldestPendingTaskWaitingTime="0" hasUnresolvableDeadlockOccurred="0" hasDeadlockedSchedulersOccurred="0" trackingNonYieldingScheduler="0x0"/>`, 30+len(in.sessions)),
-		"io_subsystem":     `<ioSubsystem ioLatchTimeouts="0" intervalLongIos="0" totalLongIos="0"><longestPendingRequests/></ioSubsystem>`,
-		"events":           `<events/>`,
+		"system":   `<system spinlockBackoffs="0" sickSpinlockType="none" sickSpinlockTypeAfterAv="none" latchWarnings="0" isAccessViolationOccurred="0" writeAccessViolationCount="0" totalDumpRequests="0" intervalDumpRequests="0" nonYieldingTasksReported="0" pageFaults="0" systemCpuUtilization="1" sqlCpuUtilization="1" BadPagesDetected="0" BadPagesFixed="0"/>`,
+		"resource": `<resource lastNotification="RESOURCE_MEMPHYSICAL_HIGH" outOfMemoryExceptions="0" isAnyPoolOutOfMemory="0" processOutOfMemoryPeriod="0"><memoryReport name="Process/System Counts" unit="Value"/></resource>`,
+		"query_processing": fmt.Sprintf(
+			`<queryProcessing maxWorkers="512" workersCreated="%d" workersIdle="20" tasksCompletedWithinInterval="10" pendingTasks="0" oldestPendingTaskWaitingTime="0" hasUnresolvableDeadlockOccurred="0" hasDeadlockedSchedulersOccurred="0" trackingNonYieldingScheduler="0x0"/>`,
+			30+len(in.sessions),
+		),
+		"io_subsystem": `<ioSubsystem ioLatchTimeouts="0" intervalLongIos="0" totalLongIos="0"><longestPendingRequests/></ioSubsystem>`,
+		"events":       `<events/>`,
 	}
 	var l []DiagnosticsRow
 	for _, n := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
-		r := DiagnosticsRow{CreateTime: t, ComponentType: "instance", ComponentName: n, State: 1, StateDesc: "clean", Data: data[n]}
+		r := DiagnosticsRow{
+			CreateTime:    t,
+			ComponentType: "instance",
+			ComponentName: n,
+			State:         1,
+			StateDesc:     "clean",
+			Data:          data[n],
+		}
 		if n == "events" {
 			r.State = 0
 			r.StateDesc = "unknown"
@@ -578,8 +693,15 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 	}
 	for _, g := range in.groups {
 		if g.role == RolePrimary {
-			l = append(l, DiagnosticsRow{CreateTime: t, ComponentType: "Always On:AvailabilityGroup", ComponentName: g.st.Config.Name, State: 1, StateDesc: "clean",
-				Data: fmt.Sprintf(`<availabilityGroup name="%s" resourceID="%s" leaseValid="%t"/>`, g.st.Config.Name, g.st.Config.ResourceID, g.leaseValid())})
+			l = append(l, DiagnosticsRow{
+				CreateTime:    t,
+				ComponentType: "Always On:AvailabilityGroup",
+				ComponentName: g.st.Config.Name,
+				State:         1,
+				StateDesc:     "clean",
+				Data: fmt.Sprintf(`<availabilityGroup name="%s" resourceID="%s" leaseValid="%t"/>`,
+					g.st.Config.Name, g.st.Config.ResourceID, g.leaseValid()),
+			})
 		}
 	}
 	return l, nil

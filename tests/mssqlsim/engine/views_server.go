@@ -31,11 +31,34 @@ func (in *Instance) databaseRow(d *database) DatabaseRow {
 	models := [...]string{"", "FULL", "BULK_LOGGED", "SIMPLE"}
 	access := [...]string{"MULTI_USER", "SINGLE_USER", "RESTRICTED_USER"}
 	st := in.status(d)
-	r := DatabaseRow{DatabaseID: d.state.ID, Name: d.state.Name, OwnerSID: d.state.Owner, CreateDate: in.LocalTime(d.state.Created), State: st, StateDesc: databaseStateNames[st],
-		RecoveryModel: uint8(d.state.Recovery), RecoveryModelDesc: models[d.state.Recovery], UserAccess: d.state.UserAccess, UserAccessDesc: access[d.state.UserAccess],
-		IsReadOnly: d.state.ReadOnly, IsAutoClose: d.state.AutoClose, CompatibilityLevel: d.state.Compatibility, Collation: d.state.Collation,
-		LogReuseWaitDesc: "NOTHING", SnapshotIsolation: d.state.Snapshot, IsTrustworthy: d.state.Trustworthy, IsChaining: d.state.Chaining, IsCaptured: capturesChanges(d), DataPath: d.state.DataPath, LogPath: d.state.LogPath,
-		Checked: d.state.Checked, IsBroker: d.state.Broker, DataBytes: in.dataBytes(d), LogBytes: in.logBytes(d), UnsavedBytes: d.unsaved.of(d.log[d.log.after(d.state.LogBackup):])}
+	r := DatabaseRow{
+		DatabaseID:         d.state.ID,
+		Name:               d.state.Name,
+		OwnerSID:           d.state.Owner,
+		CreateDate:         in.LocalTime(d.state.Created),
+		State:              st,
+		StateDesc:          databaseStateNames[st],
+		RecoveryModel:      uint8(d.state.Recovery),
+		RecoveryModelDesc:  models[d.state.Recovery],
+		UserAccess:         d.state.UserAccess,
+		UserAccessDesc:     access[d.state.UserAccess],
+		IsReadOnly:         d.state.ReadOnly,
+		IsAutoClose:        d.state.AutoClose,
+		CompatibilityLevel: d.state.Compatibility,
+		Collation:          d.state.Collation,
+		LogReuseWaitDesc:   "NOTHING",
+		SnapshotIsolation:  d.state.Snapshot,
+		IsTrustworthy:      d.state.Trustworthy,
+		IsChaining:         d.state.Chaining,
+		IsCaptured:         capturesChanges(d),
+		DataPath:           d.state.DataPath,
+		LogPath:            d.state.LogPath,
+		Checked:            d.state.Checked,
+		IsBroker:           d.state.Broker,
+		DataBytes:          in.dataBytes(d),
+		LogBytes:           in.logBytes(d),
+		UnsavedBytes:       d.unsaved.of(d.log[d.log.after(d.state.LogBackup):]),
+	}
 	r.IsEncrypted, r.HasServiceKey = d.keys().On, d.keys().ServiceKey != ""
 	m := d.member
 	if m != nil {
@@ -91,7 +114,13 @@ func (in *Instance) RecoveryStatus(now time.Time, id SessionID) []RecoveryStatus
 	l := make([]RecoveryStatusRow, 0, len(in.dbs))
 	for _, d := range in.listed(s) {
 		fork, first := d.recoveryFork()
-		r := RecoveryStatusRow{DatabaseID: s.idOf(d), DatabaseGUID: d.state.GUID, FamilyGUID: d.state.Family, RecoveryForkGUID: fork, FirstForkGUID: first}
+		r := RecoveryStatusRow{
+			DatabaseID:       s.idOf(d),
+			DatabaseGUID:     d.state.GUID,
+			FamilyGUID:       d.state.Family,
+			RecoveryForkGUID: fork,
+			FirstForkGUID:    first,
+		}
 		if !d.state.Restored {
 			r.LastLogBackupLSN = optLSN(beyond(d.state.LogBackup))
 		}
@@ -125,14 +154,37 @@ func (in *Instance) Files(now time.Time, id SessionID) []FileRow {
 // files are the first data file, the log file and the other data files of a database.
 func (in *Instance) files(d *database) []FileRow {
 	st := in.status(d)
-	data := FileRow{DatabaseID: d.state.ID, FileID: 1, TypeDesc: "ROWS", Name: d.state.DataName, PhysicalName: d.state.DataPath, State: st, StateDesc: databaseStateNames[st], Pages: d.firstFileBytes() / pageBytes,
-		BaseLSN: beyond(d.state.Base), BaseGUID: d.state.BaseGUID, BaseTime: d.state.BaseTime}
+	data := FileRow{
+		DatabaseID:   d.state.ID,
+		FileID:       1,
+		TypeDesc:     "ROWS",
+		Name:         d.state.DataName,
+		PhysicalName: d.state.DataPath,
+		State:        st,
+		StateDesc:    databaseStateNames[st],
+		Pages:        d.firstFileBytes() / pageBytes,
+		BaseLSN:      beyond(d.state.Base),
+		BaseGUID:     d.state.BaseGUID,
+		BaseTime:     d.state.BaseTime,
+	}
 	if d.state.Restoring && !d.state.Interrupted && d.member == nil {
 		data.RedoLSN = beyond(d.end)
 		data.RedoFork, _ = d.recoveryFork()
 	}
-	l := []FileRow{data,
-		{DatabaseID: d.state.ID, FileID: 2, Type: 1, TypeDesc: "LOG", Name: d.state.LogName, PhysicalName: d.state.LogPath, State: st, StateDesc: databaseStateNames[st], Pages: in.logBytes(d) / pageBytes}}
+	l := []FileRow{
+		data,
+		{
+			DatabaseID:   d.state.ID,
+			FileID:       2,
+			Type:         1,
+			TypeDesc:     "LOG",
+			Name:         d.state.LogName,
+			PhysicalName: d.state.LogPath,
+			State:        st,
+			StateDesc:    databaseStateNames[st],
+			Pages:        in.logBytes(d) / pageBytes,
+		},
+	}
 	for i, f := range d.state.MoreFiles {
 		data.FileID = 3 + i
 		data.Name = f.Name
@@ -153,9 +205,24 @@ func (in *Instance) Sessions(now time.Time, id SessionID) ([]SessionRow, error) 
 		if o.dead || (!all && o != s) {
 			continue
 		}
-		r := SessionRow{ID: o.id, LoginTime: o.since, HostName: o.req.HostName, ProgramName: o.req.AppName, Login: o.principal.Name, OriginalLogin: in.OriginalLogin(o.id),
-			ClientInterface: o.req.ClientInterface, ClientAddress: o.req.Address, ClientPort: o.req.Port, Encrypted: o.req.Encrypted, Status: "sleeping",
-			DatabaseID: in.databaseSeen(s, o), IsUserProcess: true, LastRequestStart: o.began, ReadOnlyIntent: o.req.ReadOnlyIntent, SID: o.principal.SID}
+		r := SessionRow{
+			ID:               o.id,
+			LoginTime:        o.since,
+			HostName:         o.req.HostName,
+			ProgramName:      o.req.AppName,
+			Login:            o.principal.Name,
+			OriginalLogin:    in.OriginalLogin(o.id),
+			ClientInterface:  o.req.ClientInterface,
+			ClientAddress:    o.req.Address,
+			ClientPort:       o.req.Port,
+			Encrypted:        o.req.Encrypted,
+			Status:           "sleeping",
+			DatabaseID:       in.databaseSeen(s, o),
+			IsUserProcess:    true,
+			LastRequestStart: o.began,
+			ReadOnlyIntent:   o.req.ReadOnlyIntent,
+			SID:              o.principal.SID,
+		}
 		if o.inside != nil {
 			r.ContainedGroup = Some(o.inside.id())
 		}
@@ -182,7 +249,15 @@ func (in *Instance) Requests(now time.Time, id SessionID) ([]RequestRow, error) 
 		if o.dead || !o.running || (!all && o != s) {
 			continue
 		}
-		r := RequestRow{SessionID: o.id, StartTime: o.began, Status: "running", Command: o.command, DatabaseID: in.databaseSeen(s, o), Elapsed: in.wall().Sub(o.began), Text: o.text}
+		r := RequestRow{
+			SessionID:  o.id,
+			StartTime:  o.began,
+			Status:     "running",
+			Command:    o.command,
+			DatabaseID: in.databaseSeen(s, o),
+			Elapsed:    in.wall().Sub(o.began),
+			Text:       o.text,
+		}
 		if o.transfer != nil {
 			in.progress(o.transfer, &r)
 		}
@@ -224,12 +299,15 @@ func (in *Instance) KillSession(now time.Time, id, victim SessionID) error {
 func (in *Instance) ReadErrorLog(now time.Time, id SessionID, log int, filter1, filter2 string) ([]ErrorLogRow, error) {
 	in.begin(now)
 	if !in.can(in.session(id), "VIEW ANY ERROR LOG") {
-		return nil, msg(229, 14, 5, "The EXECUTE permission was denied on the object 'xp_readerrorlog', database 'mssqlsystemresource', schema 'sys'.")
+		return nil, msg(229, 14, 5,
+			"The EXECUTE permission was denied on the object 'xp_readerrorlog', "+
+				"database 'mssqlsystemresource', schema 'sys'.")
 	}
 	lines := in.errorLog
 	if log > 0 {
 		if log > len(in.oldLogs) {
-			return nil, msg(22004, 16, 1, "Failed to open loopback connection. Please see event log for more information.")
+			return nil, msg(22004, 16, 1,
+				"Failed to open loopback connection. Please see event log for more information.")
 		}
 		lines = in.oldLogs[log-1]
 	}
@@ -250,7 +328,8 @@ func containsFold(s, part string) bool {
 func (in *Instance) CycleErrorLog(now time.Time, id SessionID) error {
 	in.begin(now)
 	if !in.isSysadmin(in.session(id)) {
-		return msg(229, 14, 5, "The EXECUTE permission was denied on the object 'sp_cycle_errorlog', database 'master', schema 'sys'.")
+		return msg(229, 14, 5,
+			"The EXECUTE permission was denied on the object 'sp_cycle_errorlog', database 'master', schema 'sys'.")
 	}
 	in.oldLogs = append([][]ErrorLogRow{in.errorLog}, in.oldLogs[:min(5, len(in.oldLogs))]...)
 	in.errorLog = nil
@@ -270,8 +349,18 @@ func (in *Instance) SysInfo(now time.Time, id SessionID) (SysInfoRow, error) {
 	if err := in.viewState(in.session(id)); err != nil {
 		return SysInfoRow{}, err
 	}
-	return SysInfoRow{StartTime: in.started, MillisecondTicks: in.wall().Sub(in.started).Milliseconds(), CPUCount: in.cfg.CPUCount, SchedulerCount: in.cfg.CPUCount,
-		MemoryKB: in.cfg.MemoryKB, CommittedKB: in.cfg.MemoryKB / 4, CommittedTargetKB: in.cfg.MemoryKB / 5 * 4, ContainerType: 1, ContainerTypeDesc: "SELFCONTAINED", MaxWorkers: 512}, nil
+	return SysInfoRow{
+		StartTime:         in.started,
+		MillisecondTicks:  in.wall().Sub(in.started).Milliseconds(),
+		CPUCount:          in.cfg.CPUCount,
+		SchedulerCount:    in.cfg.CPUCount,
+		MemoryKB:          in.cfg.MemoryKB,
+		CommittedKB:       in.cfg.MemoryKB / 4,
+		CommittedTargetKB: in.cfg.MemoryKB / 5 * 4,
+		ContainerType:     1,
+		ContainerTypeDesc: "SELFCONTAINED",
+		MaxWorkers:        512,
+	}, nil
 }
 
 // HostInfo is sys.dm_os_host_info.
@@ -284,7 +373,13 @@ func (in *Instance) HostInfo(now time.Time, id SessionID) (HostInfoRow, error) {
 	if runtime.GOARCH == "arm64" {
 		arch = "ARM64"
 	}
-	return HostInfoRow{Platform: "Linux", Distribution: in.cfg.HostDistribution, Release: in.cfg.HostRelease, LanguageVersion: 0, Architecture: arch}, nil
+	return HostInfoRow{
+		Platform:        "Linux",
+		Distribution:    in.cfg.HostDistribution,
+		Release:         in.cfg.HostRelease,
+		LanguageVersion: 0,
+		Architecture:    arch,
+	}, nil
 }
 
 // Property is a value of SERVERPROPERTY: string, int or nil for NULL or an unknown name (FG 3.10).
@@ -342,8 +437,10 @@ func (in *Instance) Property(name string) any {
 			return 2
 		}
 		return 1
-	case "isclustered", "issingleuser", "isintegratedsecurityonly", "isxtpsupported", "isfulltextinstalled", "ispolybaseinstalled", "islocaldb",
-		"isbigdatacluster", "isadvancedanalyticsinstalled", "istempdbmetadatamemoryoptimized", "filestreamconfiguredlevel", "filestreameffectivelevel":
+	case "isclustered", "issingleuser", "isintegratedsecurityonly", "isxtpsupported", "isfulltextinstalled",
+		"ispolybaseinstalled", "islocaldb",
+		"isbigdatacluster", "isadvancedanalyticsinstalled", "istempdbmetadatamemoryoptimized",
+		"filestreamconfiguredlevel", "filestreameffectivelevel":
 		return 0
 	case "collation":
 		return in.cfg.Collation

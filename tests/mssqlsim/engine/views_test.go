@@ -55,7 +55,10 @@ func TestNobodyMeasuresACopyThatGetsNothing(t *testing.T) {
 		a.sa().mustInsert("db", k)
 	}
 	c.run(time.Minute)
-	if r := a.copyOn(b); !r.IsSuspended || r.LogSendQueueSize.OK || r.SecondaryLagSeconds != engine.Some(int64(0)) || r.RedoQueueSize != before.RedoQueueSize {
+	if r := a.copyOn(b); !r.IsSuspended ||
+		r.LogSendQueueSize.OK ||
+		r.SecondaryLagSeconds != engine.Some(int64(0)) ||
+		r.RedoQueueSize != before.RedoQueueSize {
 		t.Errorf("a suspended copy, behind for a minute: %+v", r)
 	}
 	d.kill()
@@ -147,25 +150,36 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		return c, a, b, d
 	}
 	observable(t, []reading{
-		{name: "databases of a new primary read RECOVERING", set: func(r *engine.Readings) { r.FreshPrimaryPending = true },
+		{
+			name: "databases of a new primary read RECOVERING",
+			set:  func(r *engine.Readings) { r.FreshPrimaryPending = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, _, b, _ := promoted(t, set)
 				return b.databaseState() == "RECOVERY_PENDING"
-			}},
-		{name: "a promotion leaves checks for seeding without an end", set: func(r *engine.Readings) { r.SeedingChecksEnd = true },
+			},
+		},
+		{
+			name: "a promotion leaves checks for seeding without an end",
+			set:  func(r *engine.Readings) { r.SeedingChecksEnd = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, _, b, _ := promoted(t, set)
 				return !slices.ContainsFunc(b.seeding(), func(r engine.AutomaticSeedingRow) bool {
 					return r.CurrentState == "CHECK_IF_SEEDING_NEEDED" && !r.CompletionTime.OK
 				})
-			}},
-		{name: "bystanders find the new primary", set: func(r *engine.Readings) { r.BystandersStay = true },
+			},
+		},
+		{
+			name: "bystanders find the new primary",
+			set:  func(r *engine.Readings) { r.BystandersStay = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, b, d := promoted(t, set)
 				c.run(30 * time.Second)
 				return !b.state(d).ConnectedState.OK || b.state(d).ConnectedState.V == 0
-			}},
-		{name: "a copy without new log is SYNCHRONIZED", set: func(r *engine.Readings) { r.IdleStaysSynchronizing = true },
+			},
+		},
+		{
+			name: "a copy without new log is SYNCHRONIZED",
+			set:  func(r *engine.Readings) { r.IdleStaysSynchronizing = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
@@ -174,28 +188,41 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.addDatabase(a)
 				c.run(30 * time.Second)
 				return a.sync(b) == "SYNCHRONIZING"
-			}},
-		{name: "DROP takes effect at once", set: func(r *engine.Readings) { r.DropTakes = 14 * time.Second },
+			},
+		},
+		{
+			name: "DROP takes effect at once",
+			set:  func(r *engine.Readings) { r.DropTakes = 14 * time.Second },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, b, _ := trio(t, external(), set)
 				b.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.DropAvailabilityGroup(now, id, "ag")
 				})
 				c.run(time.Second)
-				err := b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				err := b.sa().call(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
 				})
 				return err != nil && engine.Messages(err)[0].Number == 41180
-			}},
-		{name: "databases of a restarted old primary read RECOVERY_PENDING", set: func(r *engine.Readings) { r.ResolvingDatabasesRestoring = true },
+			},
+		},
+		{
+			name: "databases of a restarted old primary read RECOVERY_PENDING",
+			set:  func(r *engine.Readings) { r.ResolvingDatabasesRestoring = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, external(), set)
 				a.kill()
 				a.start()
 				c.run(time.Second)
 				return a.databaseState() == "RESTORING"
-			}},
-		{name: "a seeding begins anew under the next primary", set: func(r *engine.Readings) { r.SeedingHangs = true },
+			},
+		},
+		{
+			name: "a seeding begins anew under the next primary",
+			set:  func(r *engine.Readings) { r.SeedingHangs = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = time.Second }
@@ -222,13 +249,19 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				hung := b.sync(d) == ""
 				for _, automatic := range []bool{false, true} {
 					b.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-						return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "c", SeedingAutomatic: &automatic})
+						return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{
+							Server:           "c",
+							SeedingAutomatic: &automatic,
+						})
 					})
 				}
 				c.until("the copy on c", time.Minute, func() bool { return b.sync(d) == "SYNCHRONIZED" })
 				return hung
-			}},
-		{name: "an old primary finds the new one by itself", set: func(r *engine.Readings) { r.PrimariesDial = true },
+			},
+		},
+		{
+			name: "an old primary finds the new one by itself",
+			set:  func(r *engine.Readings) { r.PrimariesDial = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Timings.Redial = 2 * time.Minute }, set)
 				a.kill()
@@ -240,10 +273,15 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				a.start()
 				c.run(time.Second)
 				err := a.setSecondary()
-				c.until("a in step", 5*time.Minute, func() bool { return a.setSecondary() == nil && b.sync(a) == "SYNCHRONIZED" })
+				c.until("a in step", 5*time.Minute, func() bool {
+					return a.setSecondary() == nil && b.sync(a) == "SYNCHRONIZED"
+				})
 				return number(err) == 41104
-			}},
-		{name: "ADD DATABASE says nothing of missing copies", set: func(r *engine.Readings) { r.AddIs988 = true },
+			},
+		},
+		{
+			name: "ADD DATABASE says nothing of missing copies",
+			set:  func(r *engine.Readings) { r.AddIs988 = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				if err := a.setRequired(1); err != nil {
@@ -252,11 +290,18 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				s := a.sa()
 				s.createDatabase("new")
 				s.backup("new")
-				return number(s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				return number(s.call(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.AddDatabase(now, id, "ag", []string{"new"})
 				})) == 988
-			}},
-		{name: "a FORCE is remembered after the next FAILOVER", set: func(r *engine.Readings) { r.OnlyForceSuspends = true },
+			},
+		},
+		{
+			name: "a FORCE is remembered after the next FAILOVER",
+			set:  func(r *engine.Readings) { r.OnlyForceSuspends = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), set)
 				a.kill()
@@ -278,8 +323,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				c.run(20 * time.Second)
 				return !a.copyOn(a).IsSuspended
-			}},
-		{name: "what FORCE suspends says so itself", set: func(r *engine.Readings) { r.HeldAfterForce = true },
+			},
+		},
+		{
+			name: "what FORCE suspends says so itself",
+			set:  func(r *engine.Readings) { r.HeldAfterForce = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, external(), set)
 				a.kill()
@@ -310,8 +358,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Errorf("after SUSPEND and RESUME it is %s", b.sync(d))
 				}
 				return held
-			}},
-		{name: "an old primary that is offline has no more log than its secondaries", set: func(r *engine.Readings) { r.OfflineWrites = true },
+			},
+		},
+		{
+			name: "an old primary that is offline has no more log than its secondaries",
+			set:  func(r *engine.Readings) { r.OfflineWrites = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), set)
 				if err := a.offline(); err != nil {
@@ -319,8 +370,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				c.run(time.Second)
 				return a.copyOn(a).LastHardenedLSN.V > b.copyOn(b).LastHardenedLSN.V
-			}},
-		{name: "a primary tells the end of its own log", set: func(r *engine.Readings) { r.HardenedIsLeast = true },
+			},
+		},
+		{
+			name: "a primary tells the end of its own log",
+			set:  func(r *engine.Readings) { r.HardenedIsLeast = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, external(), set)
 				b.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -338,20 +392,29 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Errorf("before OFFLINE %v, after it %v", before, after)
 				}
 				return before
-			}},
-		{name: "a replica knows that it is connected", set: func(r *engine.Readings) { r.OwnConnectionUnknown = true },
+			},
+		},
+		{
+			name: "a replica knows that it is connected",
+			set:  func(r *engine.Readings) { r.OwnConnectionUnknown = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				return !a.state(a).ConnectedState.OK
-			}},
-		{name: "the cluster type is told in lower case", set: func(r *engine.Readings) { r.ClusterTypeInCapitals = true },
+			},
+		},
+		{
+			name: "the cluster type is told in lower case",
+			set:  func(r *engine.Readings) { r.ClusterTypeInCapitals = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				return ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) string {
 					return in.AvailabilityGroups(now, s)[0].ClusterTypeDesc
 				}) == "EXTERNAL"
-			}},
-		{name: "the view of the cluster's states has the copies", set: func(r *engine.Readings) { r.HidesCopies = true },
+			},
+		},
+		{
+			name: "the view of the cluster's states has the copies",
+			set:  func(r *engine.Readings) { r.HidesCopies = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
@@ -362,15 +425,22 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				r := spec(a, engine.SynchronousCommit)
 				r.Failover = ptr(engine.FailoverManual)
 				s.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)},
-						Replicas: []engine.ReplicaSpec{r}, Databases: []string{"db"}})
+					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+						Name:      "ag",
+						Options:   engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)},
+						Replicas:  []engine.ReplicaSpec{r},
+						Databases: []string{"db"},
+					})
 				})
 				return ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) int {
 					rows, _ := in.DatabaseClusterStates(now, s)
 					return len(rows)
 				}) == 0
-			}},
-		{name: "a stream of seeding names the endpoint at its other end", set: func(r *engine.Readings) { r.SeedingNamesServer = true },
+			},
+		},
+		{
+			name: "a stream of seeding names the endpoint at its other end",
+			set:  func(r *engine.Readings) { r.SeedingNamesServer = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = 2 * time.Second }
@@ -392,8 +462,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Fatalf("the stream goes to %q", machine)
 				}
 				return machine == "b"
-			}},
-		{name: "a renewal that is refused has one error", set: func(r *engine.Readings) { r.LeaseRefusedTwice = true },
+			},
+		},
+		{
+			name: "a renewal that is refused has one error",
+			set:  func(r *engine.Readings) { r.LeaseRefusedTwice = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				l := engine.Messages(a.renew(60))
@@ -401,16 +474,25 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Fatalf("refused with %v", l)
 				}
 				return len(l) == 2
-			}},
-		{name: "who may change the group may add any database", set: func(r *engine.Readings) { r.AddNeedsOwner = true },
+			},
+		},
+		{
+			name: "who may change the group may add any database",
+			set:  func(r *engine.Readings) { r.AddNeedsOwner = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				s := a.sa()
 				s.createDatabase("new")
 				s.backup("new")
 				s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
-					return errors.Join(in.CreateLogin(now, id, engine.LoginSpec{Name: "k", Password: ptr("Passw0rd!k")}),
-						in.GrantPermission(now, id, engine.GrantSpec{Permissions: []string{"ALTER ANY AVAILABILITY GROUP", "ALTER ANY DATABASE"}, To: []string{"k"}}))
+					return errors.Join(in.CreateLogin(now, id, engine.LoginSpec{
+						Name:     "k",
+						Password: ptr("Passw0rd!k"),
+					}),
+						in.GrantPermission(now, id, engine.GrantSpec{
+							Permissions: []string{"ALTER ANY AVAILABILITY GROUP", "ALTER ANY DATABASE"},
+							To:          []string{"k"},
+						}))
 				})
 				var err error
 				a.do(a.run, func(in *engine.Instance) {
@@ -423,30 +505,50 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Fatal(err)
 				}
 				return err != nil
-			}},
-		{name: "an endpoint asks who owns the peer's certificate", set: func(r *engine.Readings) { r.PeerIsItsLogin = true },
+			},
+		},
+		{
+			name: "an endpoint asks who owns the peer's certificate",
+			set:  func(r *engine.Readings) { r.PeerIsItsLogin = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
 				b := c.add("b", set)
 				c.endpoints(a, b) // the owners may connect, and there are no logins from the certificates
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-						Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+						Name:    "ag",
+						Options: external(),
+						Replicas: []engine.ReplicaSpec{
+							spec(a, engine.SynchronousCommit),
+							spec(b, engine.SynchronousCommit),
+						},
+					})
 				})
-				err := b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+				err := b.sa().call(func(
+					in *engine.Instance,
+					now time.Time,
+					id engine.SessionID,
+				) (engine.WaitID, error) {
 					return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
 				})
 				return err != nil && engine.Messages(err)[0].Number == 35250
-			}},
-		{name: "a FAILOVER that waits for copies ends with its client", set: func(r *engine.Readings) { r.CancelSparesFailover = true },
+			},
+		},
+		{
+			name: "a FAILOVER that waits for copies ends with its client",
+			set:  func(r *engine.Readings) { r.CancelSparesFailover = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
-				c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Timings.CopyRecovery = 30 * time.Second }, set)
+				c, a, b, _ := trio(t, external(), func(c *engine.Config) {
+					c.Timings.CopyRecovery = 30 * time.Second
+				}, set)
 				c.run(time.Minute)
 				if err := errors.Join(b.offline(), b.setSecondary()); err != nil {
 					t.Fatal(err)
 				}
-				c.until("b in step again", 10*time.Second, func() bool { return b.role("ag") == 2 && a.sync(b) == "SYNCHRONIZED" })
+				c.until("b in step again", 10*time.Second, func() bool {
+					return b.role("ag") == 2 && a.sync(b) == "SYNCHRONIZED"
+				})
 				s := b.sa()
 				s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					return in.SetSessionContext(now, id, "external_cluster", "yes", false, false)
@@ -461,8 +563,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				b.do(b.run, func(in *engine.Instance) { in.CancelWait(c.now, w) })
 				c.run(30 * time.Second)
 				return b.role("ag") == 1
-			}},
-		{name: "a password policy counts for sa too", set: func(r *engine.Readings) { r.ResetSparesPolicy = true },
+			},
+		},
+		{
+			name: "a password policy counts for sa too",
+			set:  func(r *engine.Readings) { r.ResetSparesPolicy = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				s := newCluster(t).add("a", func(c *engine.Config) { c.PasswordHistory = 1 }, set).sa()
 				login := engine.LoginSpec{Name: "k", Password: ptr("Passw0rd!k")}
@@ -476,16 +581,25 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					t.Fatal(err)
 				}
 				return err == nil
-			}},
-		{name: "GRANT begins a seeding that was denied", set: func(r *engine.Readings) { r.DeniedSeedingStays = true },
+			},
+		},
+		{
+			name: "GRANT begins a seeding that was denied",
+			set:  func(r *engine.Readings) { r.DeniedSeedingStays = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
 				b := c.add("b", set)
 				c.endpoints(a, b)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
-						Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)}})
+					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
+						Name:    "ag",
+						Options: external(),
+						Replicas: []engine.ReplicaSpec{
+							spec(a, engine.SynchronousCommit),
+							spec(b, engine.SynchronousCommit),
+						},
+					})
 				})
 				c.addDatabase(a)
 				b.join()
@@ -495,11 +609,15 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				denied := a.sync(b) == ""
 				for _, automatic := range []bool{false, true} {
 					a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
-						return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "b", SeedingAutomatic: &automatic})
+						return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{
+							Server:           "b",
+							SeedingAutomatic: &automatic,
+						})
 					})
 				}
 				c.until("the copy on b", time.Minute, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 				return denied
-			}},
+			},
+		},
 	})
 }

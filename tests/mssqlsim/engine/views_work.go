@@ -8,7 +8,13 @@ import (
 // backgroundRequests are the rows of sys.dm_exec_requests that have no client.
 func (in *Instance) backgroundRequests() (l []RequestRow) {
 	add := func(command string, db DatabaseID, t task) *RequestRow {
-		r := RequestRow{SessionID: firstBackgroundSession + SessionID(len(l)), Status: "background", Command: command, DatabaseID: db, Elapsed: in.now.Sub(t.began)}
+		r := RequestRow{
+			SessionID:  firstBackgroundSession + SessionID(len(l)),
+			Status:     "background",
+			Command:    command,
+			DatabaseID: db,
+			Elapsed:    in.now.Sub(t.began),
+		}
 		r.StartTime = in.wall().Add(-r.Elapsed)
 		if t.runs() {
 			r.PercentComplete, r.EstimatedCompletion = 100*(1-t.share(in.now)), t.left(in.now)
@@ -67,19 +73,37 @@ func (in *Instance) Transactions(now time.Time, id SessionID) ([]TransactionRow,
 		}
 		for _, p := range o.txn.parts {
 			if n := int64(changeBytes(p.changes)); len(p.changes) > 0 {
-				l = append(l, TransactionRow{ID: int64(o.id), DatabaseID: s.idOf(p.db), Began: in.LocalTime(o.txn.began), Bytes: n, Reserved: n})
+				l = append(l, TransactionRow{
+					ID:         int64(o.id),
+					DatabaseID: s.idOf(p.db),
+					Began:      in.LocalTime(o.txn.began),
+					Bytes:      n,
+					Reserved:   n,
+				})
 			}
 		}
 	}
 	for _, d := range in.dbs {
 		key := int64(d.state.ID) << 16
 		if d.long.timer != nil && d.open > 0 {
-			l = append(l, TransactionRow{ID: key, DatabaseID: s.idOf(d), Began: in.LocalTime(d.long.began), Bytes: d.open, Reserved: d.open})
+			l = append(l, TransactionRow{
+				ID:         key,
+				DatabaseID: s.idOf(d),
+				Began:      in.LocalTime(d.long.began),
+				Bytes:      d.open,
+				Reserved:   d.open,
+			})
 		}
 		if t := d.rollback; t.runs() {
 			left := t.bytesLeft(in.now)
-			l = append(l, TransactionRow{ID: key + 1, DatabaseID: s.idOf(d), Began: in.LocalTime(cmp.Or(d.long.began, in.WallClock(t.began))),
-				Bytes: 2*t.bytes - left, Reserved: left, NextUndo: Some(max(d.long.first, d.image.LSN) + blocks(int(left))*lsnBlock)})
+			l = append(l, TransactionRow{
+				ID:         key + 1,
+				DatabaseID: s.idOf(d),
+				Began:      in.LocalTime(cmp.Or(d.long.began, in.WallClock(t.began))),
+				Bytes:      2*t.bytes - left,
+				Reserved:   left,
+				NextUndo:   Some(max(d.long.first, d.image.LSN) + blocks(int(left))*lsnBlock),
+			})
 		}
 	}
 	return l, nil
@@ -90,7 +114,13 @@ func (in *Instance) replicaCounters(rows []CounterRow) []CounterRow {
 	var total [3]int64
 	add := func(instance string, bytes [3]int64) {
 		for i, name := range [...]string{"Log remaining for undo", "Total Log requiring undo", "Recovery Queue"} {
-			rows = append(rows, CounterRow{Object: "SQLServer:Database Replica", Counter: name, Instance: Some(instance), Value: bytes[i] >> 10, Type: counterRaw})
+			rows = append(rows, CounterRow{
+				Object:   "SQLServer:Database Replica",
+				Counter:  name,
+				Instance: Some(instance),
+				Value:    bytes[i] >> 10,
+				Type:     counterRaw,
+			})
 			total[i] += bytes[i]
 		}
 	}

@@ -43,7 +43,8 @@ func (in *Instance) compressed(t *Transfer, bytes int64) int64 {
 // declare gives each device its share of a set of so many bytes, and of the sets before it.
 func (b *backupRun) declare(devices [][]byte, bytes int64) [][]byte {
 	for i := range devices {
-		devices[i] = appendFrame(devices[i], frameLength, binary.LittleEndian.AppendUint64(nil, uint64(b.before+bytes)/uint64(len(devices))))
+		devices[i] = appendFrame(devices[i], frameLength,
+			binary.LittleEndian.AppendUint64(nil, uint64(b.before+bytes)/uint64(len(devices))))
 	}
 	return devices
 }

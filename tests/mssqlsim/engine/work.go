@@ -14,7 +14,8 @@ type Costs struct {
 	FillGigabyte time.Duration
 	// ViewDatabase is what each user database adds to a SELECT from a view that opens every database.
 	ViewDatabase time.Duration
-	// ScanBackupSet is what each row of msdb.dbo.backupset adds to a search, and DeleteBackupSet the time in which one is deleted.
+	// ScanBackupSet is what each row of msdb.dbo.backupset adds to a search, and DeleteBackupSet the time
+	// in which one is deleted.
 	ScanBackupSet, DeleteBackupSet time.Duration
 }
 
@@ -115,13 +116,24 @@ func (in *Instance) Work() (l []Work) {
 				if j.running && !in.faults.seedStall {
 					steps, each := j.pace()
 					began := j.started.Add(-in.faults.clockOffset)
-					l = append(l, Work{Kind: WorkSeeding, Database: m.name, Peer: j.peer.replica().Server, Began: began, Ends: began.Add(time.Duration(steps) * each)})
+					l = append(l, Work{
+						Kind:     WorkSeeding,
+						Database: m.name,
+						Peer:     j.peer.replica().Server,
+						Began:    began,
+						Ends:     began.Add(time.Duration(steps) * each),
+					})
 				}
 			}
 			for _, p := range g.peers {
 				if c := p.copies[i]; c.live && c.sending.runs() && m.db != nil && c.sent < m.db.end {
 					queue := bytesBetween(c.sent, m.db.next)
-					l = append(l, Work{Kind: WorkCatchUp, Database: m.name, Peer: p.replica().Server, Ends: in.now.Add(timeFor(queue, in.cfg.Timings.ShipGigabyte))})
+					l = append(l, Work{
+						Kind:     WorkCatchUp,
+						Database: m.name,
+						Peer:     p.replica().Server,
+						Ends:     in.now.Add(timeFor(queue, in.cfg.Timings.ShipGigabyte)),
+					})
 				}
 			}
 		}

@@ -120,7 +120,8 @@ func tsql(t *testing.T, to target, script string) string {
 	if !to.Encrypt {
 		encryption = "off"
 	}
-	text := fmt.Sprintf("[sim]\nhost = %s\nport = %d\ntds version = 7.4\nencryption = %s\nclient charset = UTF-8\n", to.Host, to.Port, encryption)
+	text := fmt.Sprintf("[sim]\nhost = %s\nport = %d\ntds version = 7.4\nencryption = %s\nclient charset = UTF-8\n",
+		to.Host, to.Port, encryption)
 	if err := os.WriteFile(conf, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

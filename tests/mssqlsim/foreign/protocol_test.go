@@ -19,11 +19,23 @@ type echo struct{ transaction uint64 }
 
 func (echo) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session, tds.LoginResult, error) {
 	if l.Password != "Pässwörd1{}" {
-		return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{{Number: 18456, Class: 14, State: 1, Line: 1, Text: "Login failed for user '" + l.User + "'."}}}
+		return nil, tds.LoginResult{}, &tds.LoginError{
+			Messages: []tds.Message{{
+				Number: 18456,
+				Class:  14,
+				State:  1,
+				Line:   1,
+				Text:   "Login failed for user '" + l.User + "'.",
+			}},
+		}
 	}
-	return &echo{}, tds.LoginResult{Database: "master", Language: "us_english", Messages: []tds.Message{
-		{Number: 5701, State: 2, Line: 1, Text: "Changed database context to 'master'."},
-	}}, nil
+	return &echo{}, tds.LoginResult{
+		Database: "master",
+		Language: "us_english",
+		Messages: []tds.Message{
+			{Number: 5701, State: 2, Line: 1, Text: "Changed database context to 'master'."},
+		},
+	}, nil
 }
 
 func (e *echo) State() tds.SessionState {
@@ -51,17 +63,37 @@ func everyType() ([]tds.Column, []sqltypes.Value, []any) {
 		{name: "float", typ: sqltypes.TFloat, v: sqltypes.NewFloat(1.5), want: 1.5},
 		{name: "numeric", typ: sqltypes.TNumeric(9, 2), v: mustDecimal(-1234), want: -12.34},
 		{name: "lsn", typ: sqltypes.TLSN, v: lsn, want: 37_000_000_008_000_001.0},
-		{name: "nvarchar", typ: sqltypes.TNVarChar(60), v: sqltypes.NewNVarChar("NOT SYNCHRONIZING ä"), want: "NOT SYNCHRONIZING ä"},
+		{
+			name: "nvarchar",
+			typ:  sqltypes.TNVarChar(60),
+			v:    sqltypes.NewNVarChar("NOT SYNCHRONIZING ä"),
+			want: "NOT SYNCHRONIZING ä",
+		},
 		{name: "varchar", typ: sqltypes.TVarChar(60), v: sqltypes.NewVarChar("ä€"), want: "ä€"},
 		{name: "max", typ: sqltypes.TNVarCharMax, v: sqltypes.NewNVarChar(long), want: long},
 		{name: "xml", typ: sqltypes.TXML, v: sqltypes.NewText(sqltypes.TXML, "<a/>"), want: "<a/>"},
 		{name: "varbinary", typ: sqltypes.TVarBinary(4), v: sqltypes.NewBinary([]byte{0, 255}), want: "0x00ff"},
-		{name: "guid", typ: sqltypes.TGUID, v: sqltypes.NewGUID([16]byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}), want: "01020304-0506-0708-090A-0B0C0D0E0F10"},
+		{
+			name: "guid",
+			typ:  sqltypes.TGUID,
+			v:    sqltypes.NewGUID([16]byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}),
+			want: "01020304-0506-0708-090A-0B0C0D0E0F10",
+		},
 		{name: "datetime", typ: sqltypes.TDateTime, v: sqltypes.NewDateTime(at), want: "2026-11-29T23:05:07.123Z"},
 		{name: "datetime2", typ: sqltypes.TDateTime2, v: sqltypes.NewDateTime2(at), want: "2026-11-29T23:05:07.123Z"},
 		{name: "date", typ: sqltypes.TDate, v: sqltypes.NewTime(sqltypes.TDate, at), want: "2026-11-29T00:00:00.000Z"},
-		{name: "datetimeoffset", typ: sqltypes.TDateTimeOffset, v: sqltypes.NewTime(sqltypes.TDateTimeOffset, at.In(time.FixedZone("", 3600))), want: "2026-11-29T23:05:07.123Z"},
-		{name: "variant of text", typ: sqltypes.TVariant, v: sqltypes.NewNVarChar("Developer").AsVariant(), want: "Developer"},
+		{
+			name: "datetimeoffset",
+			typ:  sqltypes.TDateTimeOffset,
+			v:    sqltypes.NewTime(sqltypes.TDateTimeOffset, at.In(time.FixedZone("", 3600))),
+			want: "2026-11-29T23:05:07.123Z",
+		},
+		{
+			name: "variant of text",
+			typ:  sqltypes.TVariant,
+			v:    sqltypes.NewNVarChar("Developer").AsVariant(),
+			want: "Developer",
+		},
 		{name: "variant of int", typ: sqltypes.TVariant, v: sqltypes.NewInt(1).AsVariant(), want: 1.0},
 		{name: "null", typ: sqltypes.TNVarChar(9), v: sqltypes.Null(sqltypes.TNVarChar(9)), want: nil},
 		{name: "null of max", typ: sqltypes.TNVarCharMax, v: sqltypes.Null(sqltypes.TNVarCharMax), want: nil},
@@ -123,7 +155,13 @@ func (e *echo) Execute(ctx context.Context, r tds.Request, out *tds.Response) {
 		_ = out.Done(tds.Done{})
 	default:
 		_ = out.Message(tds.Message{Number: 41145, Class: 10, State: 1, Line: 1, Text: "informational"})
-		_ = out.Message(tds.Message{Number: 102, Class: 15, State: 1, Line: 1, Text: "Incorrect syntax near '" + text + "'."})
+		_ = out.Message(tds.Message{
+			Number: 102,
+			Class:  15,
+			State:  1,
+			Line:   1,
+			Text:   "Incorrect syntax near '" + text + "'.",
+		})
 		_ = out.Done(tds.Done{})
 	}
 }
@@ -141,7 +179,12 @@ func startEcho(t *testing.T) target {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() {
-		done <- tds.NewServer(echo{}, tds.Config{Certificate: cert, ServerName: func() string { return "mssql-0" }, Version: [4]byte{16, 0, 0x10, 0x45}, Log: func(s string) { t.Log(s) }}).Serve(ctx, l)
+		done <- tds.NewServer(echo{}, tds.Config{
+			Certificate: cert,
+			ServerName:  func() string { return "mssql-0" },
+			Version:     [4]byte{16, 0, 0x10, 0x45},
+			Log:         func(s string) { t.Log(s) },
+		}).Serve(ctx, l)
 	}()
 	t.Cleanup(func() { cancel(); <-done })
 	return targetOf(t, l.Addr().String(), "sa", "Pässwörd1{}")
@@ -152,8 +195,18 @@ func TestTedious_Protocol(t *testing.T) {
 	to := startEcho(t)
 	answers := node(t, to,
 		step{How: "batch", SQL: "SELECT types"},
-		step{SQL: "SELECT params", Params: []param{{Name: "a", Type: "Int", Value: 7, Output: false}, {Name: "b", Type: "NVarChar", Value: "ä€", Output: false}, {Name: "c", Type: "Bit", Value: true, Output: false}, {Name: "d", Type: "Float", Value: 2.5, Output: false},
-			{Name: "e", Type: "DateTime2", Value: "2026-11-29T23:05:07.123Z", Output: false}, {Name: "f", Type: "VarChar", Value: nil, Output: false}, {Name: "g", Type: "UniqueIdentifier", Value: "01020304-0506-0708-090A-0B0C0D0E0F10", Output: false}}},
+		step{
+			SQL: "SELECT params",
+			Params: []param{
+				{Name: "a", Type: "Int", Value: 7, Output: false},
+				{Name: "b", Type: "NVarChar", Value: "ä€", Output: false},
+				{Name: "c", Type: "Bit", Value: true, Output: false},
+				{Name: "d", Type: "Float", Value: 2.5, Output: false},
+				{Name: "e", Type: "DateTime2", Value: "2026-11-29T23:05:07.123Z", Output: false},
+				{Name: "f", Type: "VarChar", Value: nil, Output: false},
+				{Name: "g", Type: "UniqueIdentifier", Value: "01020304-0506-0708-090A-0B0C0D0E0F10", Output: false},
+			},
+		},
 		step{How: "prepared", SQL: "SELECT params", Params: []param{{Name: "a", Type: "Int", Value: 8, Output: false}}},
 		step{How: "proc", Proc: "sp_out", Params: []param{{Name: "o", Type: "Int", Value: nil, Output: true}}},
 		step{How: "begin"},
@@ -171,7 +224,9 @@ func TestTedious_Protocol(t *testing.T) {
 	if diff := cmp.Diff([][]any{want, want}, answers[0].Rows); diff != "" {
 		t.Errorf("types (-want +got):\n%.2000s", diff)
 	}
-	if diff := cmp.Diff([]any{7.0, "ä€", true, 2.5, "2026-11-29T23:05:07.123Z", nil, "01020304-0506-0708-090A-0B0C0D0E0F10"}, answers[1].Rows[0]); diff != "" {
+	if diff := cmp.Diff([]any{
+		7.0, "ä€", true, 2.5, "2026-11-29T23:05:07.123Z", nil, "01020304-0506-0708-090A-0B0C0D0E0F10",
+	}, answers[1].Rows[0]); diff != "" {
 		t.Errorf("parameters (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([][]any{{8.0}}, answers[2].Rows); diff != "" {
@@ -185,7 +240,11 @@ func TestTedious_Protocol(t *testing.T) {
 			t.Errorf("transaction at step %d (-want +got):\n%s", i, diff)
 		}
 	}
-	if e := answers[11]; len(e.Errors) != 1 || e.Errors[0].Number != 102 || e.Errors[0].Class != 15 || len(e.Infos) != 1 || e.Infos[0].Number != 41145 {
+	if e := answers[11]; len(e.Errors) != 1 ||
+		e.Errors[0].Number != 102 ||
+		e.Errors[0].Class != 15 ||
+		len(e.Infos) != 1 ||
+		e.Infos[0].Number != 41145 {
 		t.Errorf("errors %+v, infos %+v", e.Errors, e.Infos)
 	}
 	if e := answers[12]; len(e.Errors) != 1 || e.Errors[0].Code != "ECANCEL" {
@@ -206,8 +265,11 @@ func TestFreeTDS_Protocol(t *testing.T) {
 			to.Encrypt = encrypt
 			out := tsql(t, to, "SELECT types\nGO\nnonsense\nGO\nSELECT transaction\nGO\n")
 			for _, want := range []string{
-				"1\t9\t-9\t-70000\t1099511627776\t1.5\t-12.34\t37000000008000001\tNOT SYNCHRONIZING ä\tä€\t", "01020304-0506-0708-090A-0B0C0D0E0F10",
-				"Developer\t1\tNULL\tNULL\tNULL", "Msg 102 (severity 15, state 1) from mssql-0 Line 1:", "Incorrect syntax near 'nonsense'.",
+				"1\t9\t-9\t-70000\t1099511627776\t1.5\t-12.34\t37000000008000001\tNOT SYNCHRONIZING ä\tä€\t",
+				"01020304-0506-0708-090A-0B0C0D0E0F10",
+				"Developer\t1\tNULL\tNULL\tNULL",
+				"Msg 102 (severity 15, state 1) from mssql-0 Line 1:",
+				"Incorrect syntax near 'nonsense'.",
 			} {
 				if !strings.Contains(out, want) {
 					t.Errorf("%q is missing from the output:\n%.3000s", want, out)

@@ -27,11 +27,14 @@ func troubleshooting() []struct {
 		number    int
 	}{
 		{
-			name: "cluster type", sql: "SELECT name, cluster_type_desc FROM sys.availability_groups",
-			want: [][]any{{"ag1", "external"}}, number: 0,
+			name:   "cluster type",
+			sql:    "SELECT name, cluster_type_desc FROM sys.availability_groups",
+			want:   [][]any{{"ag1", "external"}},
+			number: 0,
 		},
 		{
-			name: "replica health", sql: `SELECT r.replica_server_name, rs.role_desc,
+			name: "replica health",
+			sql: `SELECT r.replica_server_name, rs.role_desc,
           rs.synchronization_health_desc,
           drs.synchronization_state_desc,
           drs.log_send_queue_size, drs.redo_queue_size
@@ -44,31 +47,39 @@ func troubleshooting() []struct {
 				{"mssql-0", "PRIMARY", "HEALTHY", nil, nil, nil},
 				{"mssql-1", "SECONDARY", "HEALTHY", "SYNCHRONIZED", "0", "0"},
 				{"mssql-2", "SECONDARY", "HEALTHY", "SYNCHRONIZED", "0", "0"},
-			}, number: 0,
+			},
+			number: 0,
 		},
 		{
 			// These columns belong to another view (field guide §3.8); the product refuses them too.
-			name: "seeding progress", sql: `SELECT r.replica_server_name, das.current_state,
+			name: "seeding progress",
+			sql: `SELECT r.replica_server_name, das.current_state,
           das.transferred_size_bytes
    FROM sys.dm_hadr_automatic_seeding das
    JOIN sys.availability_replicas r ON das.remote_id = r.replica_id`,
-			want: nil, number: 207,
+			want:   nil,
+			number: 207,
 		},
 		{
-			name: "one replica", sql: "SELECT @@SERVERNAME, role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1",
-			want: [][]any{{"mssql-0", "PRIMARY"}}, number: 0,
+			name:   "one replica",
+			sql:    "SELECT @@SERVERNAME, role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1",
+			want:   [][]any{{"mssql-0", "PRIMARY"}},
+			number: 0,
 		},
 		{
-			name: "failover candidates", sql: `SELECT r.replica_server_name, r.availability_mode_desc,
+			name: "failover candidates",
+			sql: `SELECT r.replica_server_name, r.availability_mode_desc,
           r.failover_mode_desc, rs.synchronization_health_desc
    FROM sys.availability_replicas r
    JOIN sys.dm_hadr_availability_replica_states rs ON r.replica_id = rs.replica_id
    WHERE r.availability_mode_desc = 'SYNCHRONOUS_COMMIT'
      AND r.failover_mode_desc     = 'AUTOMATIC'`,
-			want: [][]any{}, number: 0, // under EXTERNAL the mode of every replica is EXTERNAL
+			want:   [][]any{},
+			number: 0, // under EXTERNAL the mode of every replica is EXTERNAL
 		},
 		{
-			name: "candidates under EXTERNAL", sql: `SELECT r.replica_server_name, r.availability_mode_desc,
+			name: "candidates under EXTERNAL",
+			sql: `SELECT r.replica_server_name, r.availability_mode_desc,
           r.failover_mode_desc, rs.synchronization_health_desc
    FROM sys.availability_replicas r
    JOIN sys.dm_hadr_availability_replica_states rs ON r.replica_id = rs.replica_id
@@ -79,14 +90,17 @@ func troubleshooting() []struct {
 				{"mssql-0", "SYNCHRONOUS_COMMIT", "EXTERNAL", "HEALTHY"},
 				{"mssql-1", "SYNCHRONOUS_COMMIT", "EXTERNAL", "HEALTHY"},
 				{"mssql-2", "SYNCHRONOUS_COMMIT", "EXTERNAL", "HEALTHY"},
-			}, number: 0,
+			},
+			number: 0,
 		},
 		{
-			name: "resolving replicas", sql: `SELECT r.replica_server_name, rs.role_desc, rs.operational_state_desc
+			name: "resolving replicas",
+			sql: `SELECT r.replica_server_name, rs.role_desc, rs.operational_state_desc
    FROM sys.dm_hadr_availability_replica_states rs
    JOIN sys.availability_replicas r ON rs.replica_id = r.replica_id
    WHERE rs.role_desc = 'RESOLVING'`,
-			want: [][]any{}, number: 0,
+			want:   [][]any{},
+			number: 0,
 		},
 	}
 }
@@ -148,7 +162,8 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, q := range troubleshooting() {
-			command := exec.CommandContext(t.Context(), program, "-S", fmt.Sprintf("localhost,%d", to.Port), "-U", "sa", "-P", to.Password, "-C", "-b", "-h", "-1", "-W", "-s", "|", "-Q", q.sql)
+			command := exec.CommandContext(t.Context(), program, "-S", fmt.Sprintf("localhost,%d", to.Port), "-U", "sa",
+				"-P", to.Password, "-C", "-b", "-h", "-1", "-W", "-s", "|", "-Q", q.sql)
 			out, err := command.CombinedOutput()
 			if q.number != 0 {
 				if err == nil || !strings.Contains(string(out), fmt.Sprintf("Msg %d, Level 16", q.number)) {

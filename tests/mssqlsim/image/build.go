@@ -85,7 +85,9 @@ func Build(w io.Writer, o Options) error {
 	configName := hex.EncodeToString(sum[:]) + ".json"
 	layerName := layer + "/layer.tar"
 	manifest, err := json.Marshal([]map[string]any{{
-		"Config": configName, "RepoTags": o.Tags, "Layers": []string{layerName},
+		"Config":   configName,
+		"RepoTags": o.Tags,
+		"Layers":   []string{layerName},
 	}})
 	if err != nil {
 		return fmt.Errorf("build image: %w", err)
@@ -96,17 +98,35 @@ func Build(w io.Writer, o Options) error {
 		name    string
 		content []byte
 	}{{name: "manifest.json", content: manifest}, {name: configName, content: config}} {
-		if err := tw.WriteHeader(&tar.Header{Name: part.name, Mode: 0o644, Size: int64(len(part.content)), ModTime: epoch, Format: tar.FormatUSTAR}); err != nil {
+		if err := tw.WriteHeader(&tar.Header{
+			Name:    part.name,
+			Mode:    0o644,
+			Size:    int64(len(part.content)),
+			ModTime: epoch,
+			Format:  tar.FormatUSTAR,
+		}); err != nil {
 			return fmt.Errorf("build image: %w", err)
 		}
 		if _, err := tw.Write(part.content); err != nil {
 			return fmt.Errorf("build image: %w", err)
 		}
 	}
-	if err := tw.WriteHeader(&tar.Header{Name: layer + "/", Typeflag: tar.TypeDir, Mode: 0o755, ModTime: epoch, Format: tar.FormatUSTAR}); err != nil {
+	if err := tw.WriteHeader(&tar.Header{
+		Name:     layer + "/",
+		Typeflag: tar.TypeDir,
+		Mode:     0o755,
+		ModTime:  epoch,
+		Format:   tar.FormatUSTAR,
+	}); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
-	if err := tw.WriteHeader(&tar.Header{Name: layerName, Mode: 0o644, Size: size.n, ModTime: epoch, Format: tar.FormatPAX}); err != nil {
+	if err := tw.WriteHeader(&tar.Header{
+		Name:    layerName,
+		Mode:    0o644,
+		Size:    size.n,
+		ModTime: epoch,
+		Format:  tar.FormatPAX,
+	}); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
 	again := sha256.New()
@@ -190,8 +210,13 @@ func writeEntry(tw *tar.Writer, f File) error {
 		mode |= 0o1000
 	}
 	h := &tar.Header{
-		Name: strings.TrimPrefix(f.Path, "/"), Mode: mode, Uid: f.UID, Gid: f.GID,
-		ModTime: epoch, Typeflag: tar.TypeReg, Format: tar.FormatPAX,
+		Name:     strings.TrimPrefix(f.Path, "/"),
+		Mode:     mode,
+		Uid:      f.UID,
+		Gid:      f.GID,
+		ModTime:  epoch,
+		Typeflag: tar.TypeReg,
+		Format:   tar.FormatPAX,
 	}
 	var content io.Reader = bytes.NewReader(f.Content)
 	switch {

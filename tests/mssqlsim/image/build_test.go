@@ -31,7 +31,9 @@ func write(t *testing.T, name, content string) string {
 func simulator(t *testing.T) image.Options {
 	t.Helper()
 	return image.Simulator(image.SimulatorFiles{
-		SQLServr: write(t, "sqlservr", "server"), SQLCmd: write(t, "sqlcmd", "client"), BusyBox: write(t, "busybox", "shell"),
+		SQLServr: write(t, "sqlservr", "server"),
+		SQLCmd:   write(t, "sqlcmd", "client"),
+		BusyBox:  write(t, "busybox", "shell"),
 	}, "mssqlsim:2022")
 }
 
@@ -51,7 +53,10 @@ func entries(t *testing.T, r io.Reader) map[string]*tar.Header {
 		if err != nil {
 			t.Fatal(err)
 		}
-		h.PAXRecords = map[string]string{"test.body": string(body), "capability": h.PAXRecords["SCHILY.xattr.security.capability"]}
+		h.PAXRecords = map[string]string{
+			"test.body":  string(body),
+			"capability": h.PAXRecords["SCHILY.xattr.security.capability"],
+		}
 		headers[h.Name] = h
 		order = append(order, h.Name)
 	}
@@ -137,7 +142,11 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 			t.Errorf("%s is missing", name)
 			continue
 		}
-		if h.Mode != want.mode || h.Uid != want.uid || h.Gid != want.gid || body(h) != want.body || h.Linkname != want.link {
+		if h.Mode != want.mode ||
+			h.Uid != want.uid ||
+			h.Gid != want.gid ||
+			body(h) != want.body ||
+			h.Linkname != want.link {
 			t.Errorf("%s: mode %o, owner %d:%d, link %q", name, h.Mode, h.Uid, h.Gid, h.Linkname)
 		}
 	}
@@ -153,8 +162,14 @@ func TestBuild_RefusesWhatCannotBeAnImage(t *testing.T) {
 		{name: "no tag", change: func(o *image.Options) { o.Tags = nil }},
 		{name: "a tag without a version", change: func(o *image.Options) { o.Tags = []string{"a"} }},
 		{name: "a relative path", change: func(o *image.Options) { o.Files = []image.File{{Path: "a"}} }},
-		{name: "a path twice", change: func(o *image.Options) { o.Files = append(slices.Clone(o.Files), image.File{Path: "/b/../a"}) }},
-		{name: "a source that is not there", change: func(o *image.Options) { o.Files = []image.File{{Path: "/a", Source: "/nonexistent/file"}} }},
+		{
+			name:   "a path twice",
+			change: func(o *image.Options) { o.Files = append(slices.Clone(o.Files), image.File{Path: "/b/../a"}) },
+		},
+		{
+			name:   "a source that is not there",
+			change: func(o *image.Options) { o.Files = []image.File{{Path: "/a", Source: "/nonexistent/file"}} },
+		},
 	}
 	if err := image.Build(io.Discard, ok); err != nil {
 		t.Fatal(err)

@@ -32,7 +32,8 @@ type SimulatorFiles struct {
 // capability: a container that may not have it cannot execute the file. There is no
 // permissions_check.sh: sqlservr is the command itself, and two processes.
 func Simulator(f SimulatorFiles, tags ...string) Options {
-	const passwd = "root:x:0:0:root:/root:/bin/sh\nmssql:x:10001:10001:Microsoft SQL Server:/var/opt/mssql:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n"
+	const passwd = "root:x:0:0:root:/root:/bin/sh\n" +
+		"mssql:x:10001:10001:Microsoft SQL Server:/var/opt/mssql:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n"
 	files := []File{
 		{Path: "/opt/mssql/bin/sqlservr", Source: f.SQLServr, Mode: 0o755, Capabilities: 1 << netBindService},
 		{Path: "/opt/mssql-tools18/bin/sqlcmd", Source: f.SQLCmd, Mode: 0o755},
@@ -41,7 +42,11 @@ func Simulator(f SimulatorFiles, tags ...string) Options {
 		// A container runtime puts its own over it.
 		{Path: "/etc/hosts", Content: []byte("127.0.0.1 localhost\n::1 localhost\n"), Mode: 0o644},
 		{Path: "/etc/nsswitch.conf", Content: []byte("hosts: files dns\n"), Mode: 0o644},
-		{Path: "/etc/os-release", Content: []byte("NAME=\"mssqlsim\"\nID=mssqlsim\nPRETTY_NAME=\"simulated SQL Server, for tests only\"\n"), Mode: 0o644},
+		{
+			Path:    "/etc/os-release",
+			Content: []byte("NAME=\"mssqlsim\"\nID=mssqlsim\nPRETTY_NAME=\"simulated SQL Server, for tests only\"\n"),
+			Mode:    0o644,
+		},
 		{Path: "/etc/ssl/certs", Dir: true, Mode: 0o755},
 		{Path: "/root", Dir: true, Mode: 0o700},
 		{Path: "/tmp", Dir: true, Mode: 0o777 | fs.ModeSticky},
@@ -64,9 +69,12 @@ func Simulator(f SimulatorFiles, tags ...string) Options {
 			"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
 			"MSSQLSIM_WATCHDOG=1",
 		},
-		User:   "mssql",
-		Ports:  []string{"1433/tcp"},
-		Labels: map[string]string{"org.opencontainers.image.title": "mssqlsim", "org.opencontainers.image.description": "simulated SQL Server, for tests only"},
+		User:  "mssql",
+		Ports: []string{"1433/tcp"},
+		Labels: map[string]string{
+			"org.opencontainers.image.title":       "mssqlsim",
+			"org.opencontainers.image.description": "simulated SQL Server, for tests only",
+		},
 	}
 }
 
@@ -76,7 +84,13 @@ func shell(busybox string) []File {
 		// busybox answers to sh and ash, not to bash.
 		{Path: "/bin/bash", Content: []byte("#!/bin/sh\nexec /bin/sh \"$@\"\n"), Mode: 0o755},
 		// busybox of Debian has no pgrep; the last word is the name.
-		{Path: "/bin/pgrep", Content: []byte("#!/bin/sh\nfor name; do :; done\npids=$(pidof \"$name\") || exit 1\nprintf '%s\\n' $pids\n"), Mode: 0o755},
+		{
+			Path: "/bin/pgrep",
+			Content: []byte(
+				"#!/bin/sh\nfor name; do :; done\npids=$(pidof \"$name\") || exit 1\nprintf '%s\\n' $pids\n",
+			),
+			Mode: 0o755,
+		},
 		{Path: "/usr/bin/env", Link: "/bin/busybox"},
 	}
 	for _, name := range strings.Fields(applets) {
@@ -107,8 +121,11 @@ func Pause(binary string, tags ...string) Options {
 func Store(binary string, tags ...string) Options {
 	const user = 65532
 	return Options{
-		Tags:       tags,
-		Files:      []File{{Path: "/s3", Source: binary, Mode: 0o755}, {Path: "/data", Dir: true, Mode: writable, UID: user, GID: user}},
+		Tags: tags,
+		Files: []File{
+			{Path: "/s3", Source: binary, Mode: 0o755},
+			{Path: "/data", Dir: true, Mode: writable, UID: user, GID: user},
+		},
 		Entrypoint: []string{"/s3"},
 		User:       "65532:65532",
 		Ports:      []string{"9000/tcp"},

@@ -1,5 +1,5 @@
-// Package kerberos connects the simulated server to a real domain controller. It checks tickets against a keytab, and looks up
-// names with LDAP as the keytab's account.
+// Package kerberos connects the simulated server to a real domain controller. It checks tickets against a keytab, and
+// looks up names with LDAP as the keytab's account.
 package kerberos
 
 import (
@@ -64,7 +64,9 @@ func (d *Domain) Accept(token []byte) (name string, sids [][]byte, err error) {
 	if pac.LogonDomainID == "" {
 		return "", nil, errors.New("the ticket has no PAC")
 	}
-	for _, sid := range append([]string{pac.LogonDomainID + "-" + strconv.Itoa(pac.UserID)}, pac.GroupMembershipSIDs...) {
+	for _, sid := range append([]string{
+		pac.LogonDomainID + "-" + strconv.Itoa(pac.UserID),
+	}, pac.GroupMembershipSIDs...) {
 		sids = append(sids, binarySID(sid))
 	}
 	return pac.LogonDomainName + `\` + pac.EffectiveName, sids, nil
@@ -96,7 +98,9 @@ func (d *Domain) LookUp(ctx context.Context, name string) (sid []byte, kind stri
 	case <-ctx.Done():
 	case e := <-found:
 		if e != nil {
-			return e.GetRawAttributeValue("objectSid"), map[bool]string{true: "G", false: "U"}[slices.Contains(e.GetAttributeValues("objectClass"), "group")]
+			return e.GetRawAttributeValue("objectSid"), map[bool]string{true: "G", false: "U"}[slices.Contains(
+				e.GetAttributeValues("objectClass"), "group",
+			)]
 		}
 	}
 	return nil, ""
@@ -135,12 +139,16 @@ func (d *Domain) search(name string) (*ldap.Entry, error) {
 	}
 	defer self.Destroy()
 	bind := &ldap.GSSAPIBindRequest{ServicePrincipalName: "ldap/" + host}
-	if err := c.GSSAPIBindRequestWithAPOptions(&gssapi.Client{Client: self}, bind, []int{flags.APOptionMutualRequired}); err != nil {
+	if err := c.GSSAPIBindRequestWithAPOptions(
+		&gssapi.Client{Client: self}, bind, []int{flags.APOptionMutualRequired},
+	); err != nil {
 		return nil, err
 	}
 	r, err := c.Search(&ldap.SearchRequest{
-		BaseDN: root.Entries[0].GetAttributeValue("defaultNamingContext"), Scope: ldap.ScopeWholeSubtree,
-		Filter: "(sAMAccountName=" + ldap.EscapeFilter(account) + ")", Attributes: []string{"objectSid", "objectClass"},
+		BaseDN:     root.Entries[0].GetAttributeValue("defaultNamingContext"),
+		Scope:      ldap.ScopeWholeSubtree,
+		Filter:     "(sAMAccountName=" + ldap.EscapeFilter(account) + ")",
+		Attributes: []string{"objectSid", "objectClass"},
 	})
 	if err != nil || len(r.Entries) == 0 {
 		return nil, err
@@ -148,8 +156,8 @@ func (d *Domain) search(name string) (*ldap.Entry, error) {
 	return r.Entries[0], nil
 }
 
-// logIn gets a ticket for the account from a controller that responds. It tries each key version, because the keytab may already
-// have the next one.
+// logIn gets a ticket for the account from a controller that responds. It tries each key version, because the keytab
+// may already have the next one.
 func (d *Domain) logIn(conf *config.Config) (*client.Client, error) {
 	if d.stale.Load() {
 		return nil, errors.New("the password has changed before the keytab, and the server was not restarted")

@@ -17,8 +17,14 @@ func folder(name, text string) fs.FS { return fstest.MapFS{name: {Data: []byte(t
 
 func TestOf_EachVersionHasItsOwn(t *testing.T) {
 	t.Parallel()
-	files := folder("2022.json", `{"version": "2022", "build": "16.0.4215.2", "readings": {"DropTakes": "3s", "JoinRole": "resolving", "UnmetWaits": "false"}}`)
-	for major, want := range map[int]engine.Readings{15: {}, 16: {DropTakes: 3 * time.Second, JoinRole: engine.JoinResolving}} {
+	files := folder(
+		"2022.json",
+		`{"version": "2022", "build": "16.0.4215.2", "readings": {"DropTakes": "3s", "JoinRole": "resolving", "UnmetWaits": "false"}}`,
+	)
+	for major, want := range map[int]engine.Readings{
+		15: {},
+		16: {DropTakes: 3 * time.Second, JoinRole: engine.JoinResolving},
+	} {
 		got, err := readings.Of(files, major)
 		if diff := cmp.Diff(want, got); err != nil || diff != "" {
 			t.Errorf("%d: %v (-want +got)\n%s", major, err, diff)

@@ -21,7 +21,9 @@ func TestABackupThatItsClientCancelsLeavesAnIncompleteFile(t *testing.T) {
 		t.Helper()
 		if err := simserver.Poll(t.Context(), "the backup", func(ctx context.Context) (bool, error) {
 			n := 0
-			err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE' AND percent_complete > 0").Scan(&n)
+			err := db.QueryRowContext(ctx,
+				"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE' AND "+
+					"percent_complete > 0").Scan(&n)
 			return n == want, err
 		}); err != nil {
 			t.Fatal(err)

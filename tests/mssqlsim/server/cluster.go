@@ -85,8 +85,12 @@ func StartCluster(t testing.TB, n int, o ClusterOptions) *Cluster {
 	}
 	for i := range n {
 		node := &Node{
-			Index: i, Name: o.Name + "-" + strconv.Itoa(i), Dir: filepath.Join(t.TempDir(), strconv.Itoa(i)),
-			Port: free[2*i], EndpointPort: free[2*i+1], cluster: c,
+			Index:        i,
+			Name:         o.Name + "-" + strconv.Itoa(i),
+			Dir:          filepath.Join(t.TempDir(), strconv.Itoa(i)),
+			Port:         free[2*i],
+			EndpointPort: free[2*i+1],
+			cluster:      c,
 		}
 		c.Nodes = append(c.Nodes, node)
 		if err := node.Start(); err != nil {
@@ -106,8 +110,14 @@ func (n *Node) Start() error {
 		Dial:    n.cluster.dialer(n.Index),
 		Listen:  n.Network().Listen,
 		Engine: engine.Config{
-			ServerName: n.Name, Major: major, SAPassword: SAPassword, HADR: true, Seed: uint64(n.Index + 1),
-			Timings: engine.DefaultTimings(), Readings: n.cluster.readings, Keys: rsaKeys{quick: true},
+			ServerName: n.Name,
+			Major:      major,
+			SAPassword: SAPassword,
+			HADR:       true,
+			Seed:       uint64(n.Index + 1),
+			Timings:    engine.DefaultTimings(),
+			Readings:   n.cluster.readings,
+			Keys:       rsaKeys{quick: true},
 		},
 	}
 	if n.cluster.options.Change != nil {
@@ -171,8 +181,10 @@ func (n *Node) DSN(options url.Values) string {
 		query[k] = v
 	}
 	u := url.URL{
-		Scheme: "sqlserver", User: url.UserPassword("sa", SAPassword),
-		Host: "127.0.0.1:" + strconv.Itoa(n.Port), RawQuery: query.Encode(),
+		Scheme:   "sqlserver",
+		User:     url.UserPassword("sa", SAPassword),
+		Host:     "127.0.0.1:" + strconv.Itoa(n.Port),
+		RawQuery: query.Encode(),
 	}
 	return u.String()
 }
@@ -195,7 +207,12 @@ func (c *Cluster) Replicas(t testing.TB) []Replica {
 	t.Helper()
 	var out []Replica
 	for _, n := range c.Nodes {
-		out = append(out, Replica{Name: n.Name, EndpointURL: n.EndpointURL(), EndpointPort: n.EndpointPort, DB: n.Open(t, nil)})
+		out = append(out, Replica{
+			Name:         n.Name,
+			EndpointURL:  n.EndpointURL(),
+			EndpointPort: n.EndpointPort,
+			DB:           n.Open(t, nil),
+		})
 	}
 	return out
 }

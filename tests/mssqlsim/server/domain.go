@@ -12,9 +12,11 @@ import (
 
 // Domain is Active Directory as a server uses it.
 type Domain interface {
-	// LookUp returns the SID of an account or group and its letter in sys.server_principals, or no SID. It may block until ctx ends.
+	// LookUp returns the SID of an account or group and its letter in sys.server_principals, or no SID.
+	// It may block until ctx ends.
 	LookUp(ctx context.Context, name string) (sid []byte, kind string)
-	// Accept verifies a client's token, and returns the name of its account and the SIDs of that account and its groups.
+	// Accept verifies a client's token, and returns the name of its account and the SIDs of that account
+	// and its groups.
 	Accept(token []byte) (name string, sids [][]byte, err error)
 }
 
@@ -56,6 +58,11 @@ func (s *Server) authenticate(r *engine.LoginRequest, token []byte) error {
 	}
 	s.log.line("Logon", "SSPI handshake failed: "+err.Error())
 	return &tds.LoginError{Messages: []tds.Message{{
-		Number: 18452, State: 1, Class: 14, Line: 1, Text: "Login failed. The login is from an untrusted domain and cannot be used with Integrated authentication.",
+		Number: 18452,
+		State:  1,
+		Class:  14,
+		Line:   1,
+		Text: "Login failed. The login is from an untrusted domain and cannot be used with Integrated " +
+			"authentication.",
 	}}}
 }

@@ -11,11 +11,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-// fillReserve stays free for the simulator's own store. It stands for the room that the files of a real server have inside.
+// fillReserve stays free for the simulator's own store. It stands for the room that the files of a real
+// server have inside.
 const fillReserve = 4 << 20
 
-// fill follows the fault of that name: a file on the volume grows in steps, as by autogrowth. While a step does not fit, the
-// instance has the fault diskfull. The file never exceeds @upto, which protects a file system that is the machine's.
+// fill follows the fault of that name: a file on the volume grows in steps, as by autogrowth. While a
+// step does not fit, the instance has the fault diskfull. The file never exceeds @upto, which protects a
+// file system that is the machine's.
 func (s *Server) fill(args map[string]string) {
 	step, _ := strconv.ParseInt(args["step"], 10, 64) // the engine has checked them
 	upTo, _ := strconv.ParseInt(args["upto"], 10, 64)

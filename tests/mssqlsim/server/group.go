@@ -59,7 +59,8 @@ func MakeGroup(ctx context.Context, replicas []Replica, g Group) error {
 	grant := "ALTER AVAILABILITY GROUP " + bracket(g.Name) + " GRANT CREATE ANY DATABASE"
 	for i, r := range replicas {
 		if i > 0 {
-			if err := execute(ctx, r, "ALTER AVAILABILITY GROUP "+bracket(g.Name)+" JOIN WITH (CLUSTER_TYPE = "+clusterType+")"); err != nil {
+			if err := execute(ctx, r,
+				"ALTER AVAILABILITY GROUP "+bracket(g.Name)+" JOIN WITH (CLUSTER_TYPE = "+clusterType+")"); err != nil {
 				return err
 			}
 		}
@@ -108,7 +109,8 @@ func exchangeCertificates(ctx context.Context, replicas []Replica) error {
 	for i, r := range replicas {
 		cert := r.Name + "_cert"
 		for _, statement := range []string{
-			"IF NOT EXISTS (SELECT 1 FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##') CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'",
+			"IF NOT EXISTS (SELECT 1 FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##') CREATE MASTER " +
+				"KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'",
 			"CREATE CERTIFICATE " + bracket(cert) + " WITH SUBJECT = 'CN=" + r.Name + "', EXPIRY_DATE = '20990101'",
 		} {
 			if err := execute(ctx, r, statement); err != nil {
@@ -128,15 +130,18 @@ func exchangeCertificates(ctx context.Context, replicas []Replica) error {
 			statements = append(statements,
 				"CREATE LOGIN "+bracket(peer.Name+"_login")+" WITH PASSWORD = 'P33r;Login'",
 				"CREATE USER "+bracket(peer.Name+"_user")+" FOR LOGIN "+bracket(peer.Name+"_login"),
-				"CREATE CERTIFICATE "+bracket(peer.Name+"_cert")+" AUTHORIZATION "+bracket(peer.Name+"_user")+" FROM BINARY = 0x"+hex.EncodeToString(public[j]))
+				"CREATE CERTIFICATE "+bracket(peer.Name+"_cert")+" AUTHORIZATION "+bracket(peer.Name+"_user")+
+					" FROM BINARY = 0x"+hex.EncodeToString(public[j]))
 		}
 		statements = append(statements, fmt.Sprintf(
 			"CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d, LISTENER_IP = ALL) "+
-				"FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE %s, ENCRYPTION = REQUIRED ALGORITHM AES)",
+				"FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE %s, "+
+				"ENCRYPTION = REQUIRED ALGORITHM AES)",
 			endpointName, r.EndpointPort, bracket(r.Name+"_cert")))
 		for j, peer := range replicas {
 			if j != i {
-				statements = append(statements, "GRANT CONNECT ON ENDPOINT::"+endpointName+" TO "+bracket(peer.Name+"_login"))
+				statements = append(statements,
+					"GRANT CONNECT ON ENDPOINT::"+endpointName+" TO "+bracket(peer.Name+"_login"))
 			}
 		}
 		for _, statement := range statements {
@@ -161,7 +166,8 @@ func createGroup(replicas []Replica, g Group, clusterType string) string {
 		}
 		fmt.Fprintf(&b, " N'%s' WITH (ENDPOINT_URL = N'%s', AVAILABILITY_MODE = %s", r.Name, r.EndpointURL, g.Mode(i))
 		if g.Mode(i) != "CONFIGURATION_ONLY" {
-			b.WriteString(", FAILOVER_MODE = " + failoverMode + ", SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL)")
+			b.WriteString(", FAILOVER_MODE = " + failoverMode +
+				", SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL)")
 		}
 		b.WriteByte(')')
 	}
@@ -187,7 +193,8 @@ func AwaitSynchronized(ctx context.Context, primary *sql.DB, group string) error
 func AwaitRole(ctx context.Context, db *sql.DB, role string) error {
 	return Poll(ctx, "the role is "+role, func(ctx context.Context) (bool, error) {
 		var got string
-		err := db.QueryRowContext(ctx, "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1").Scan(&got)
+		err := db.QueryRowContext(ctx,
+			"SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1").Scan(&got)
 		if errors.Is(err, sql.ErrNoRows) {
 			err = nil
 		}
@@ -197,7 +204,9 @@ func AwaitRole(ctx context.Context, db *sql.DB, role string) error {
 
 // Failover runs FAILOVER with the key of the external cluster on the target.
 func Failover(ctx context.Context, target *sql.DB, group string) error {
-	_, err := target.ExecContext(ctx, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP "+bracket(group)+" FAILOVER")
+	_, err := target.ExecContext(ctx,
+		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP "+
+			bracket(group)+" FAILOVER")
 	return err
 }
 

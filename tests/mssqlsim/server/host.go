@@ -45,8 +45,13 @@ const defaultRotate = 8 << 20
 
 func newHost(s *store, disk *engine.Disk) *host {
 	h := &host{
-		store: s, disk: disk, rotate: defaultRotate, stopped: make(chan struct{}),
-		waits: map[engine.WaitID]chan error{}, ended: map[engine.WaitID]error{}, more: make(chan struct{}, 1),
+		store:   s,
+		disk:    disk,
+		rotate:  defaultRotate,
+		stopped: make(chan struct{}),
+		waits:   map[engine.WaitID]chan error{},
+		ended:   map[engine.WaitID]error{},
+		more:    make(chan struct{}, 1),
 	}
 	h.applied.L = &h.mu
 	return h

@@ -70,7 +70,16 @@ type transport struct {
 
 func newTransport(h *host, dial Dialer, listen ListenFunc, gates []*gate, log func(string)) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &transport{host: h, dial: dial, open: listen, gates: gates, log: log, ctx: ctx, cancel: cancel, links: map[engine.LinkID]*link{}}
+	return &transport{
+		host:   h,
+		dial:   dial,
+		open:   listen,
+		gates:  gates,
+		log:    log,
+		ctx:    ctx,
+		cancel: cancel,
+		links:  map[engine.LinkID]*link{},
+	}
 }
 
 // link is one connection to a peer.
@@ -195,7 +204,8 @@ func (t *transport) accepted(raw net.Conn) {
 	if err != nil {
 		_ = raw.Close()
 		if !errors.Is(err, io.EOF) {
-			t.log(fmt.Sprintf("Database Mirroring login attempt failed with error: '%v'. [CLIENT: %s]", err, raw.RemoteAddr()))
+			t.log(fmt.Sprintf("Database Mirroring login attempt failed with error: '%v'. [CLIENT: %s]",
+				err, raw.RemoteAddr()))
 		}
 		return
 	}

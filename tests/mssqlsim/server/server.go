@@ -44,9 +44,11 @@ type Config struct {
 	Domain Domain
 	// Heard, if not nil, is told each request of a client before it runs.
 	Heard func(tds.Request)
-	// LoggedIn, if not nil, is told each login of a client. What it returns, if not nil, is told that session's requests.
+	// LoggedIn, if not nil, is told each login of a client. What it returns, if not nil, is told that
+	// session's requests.
 	LoggedIn func(tds.Login) func(tds.Request)
-	// EndpointIP is where an endpoint for all addresses listens, so that instances on one machine can have the same port.
+	// EndpointIP is where an endpoint for all addresses listens, so that instances on one machine can
+	// have the same port.
 	EndpointIP string
 	// ErrorLog takes the lines of the error log.
 	ErrorLog io.Writer
@@ -58,7 +60,8 @@ type Config struct {
 	TempDBFiles bool
 	// RotateBytes is the size of the log after which a snapshot is taken; 0 means 8 MiB.
 	RotateBytes int64
-	// NoSync does not wait for the disk after each write of the log. The log still survives a kill, but not a power cut.
+	// NoSync does not wait for the disk after each write of the log. The log still survives a kill, but
+	// not a power cut.
 	NoSync bool
 }
 
@@ -125,7 +128,8 @@ func Start(config Config) (*Server, error) {
 	}
 	if config.Admin != "" {
 		if s.admin, err = listen(ctx, "tcp", config.Admin); err != nil {
-			s.log.line("Server", fmt.Sprintf("Dedicated admin connection support was not started because of error: %v.", err))
+			s.log.line("Server",
+				fmt.Sprintf("Dedicated admin connection support was not started because of error: %v.", err))
 			s.admin = nil
 		}
 	}
@@ -146,7 +150,9 @@ func Start(config Config) (*Server, error) {
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext
 	}
-	s.transport = newTransport(s.host, dial, listen, []*gate{&s.gates.process, &s.gates.links}, func(text string) { s.log.line("Logon", text) })
+	s.transport = newTransport(s.host, dial, listen, []*gate{&s.gates.process, &s.gates.links}, func(text string) {
+		s.log.line("Logon", text)
+	})
 
 	engineConfig := config.Engine
 	if engineConfig.Keys == nil {
@@ -188,8 +194,11 @@ func openDisk(dir string) (*engine.Disk, *store, error) {
 // serve starts the TDS servers.
 func (s *Server) serve(ctx context.Context) error {
 	config := tds.Config{
-		Certificate: s.config.Certificate, ForceEncryption: s.config.ForceEncryption, ForceStrict: s.config.ForceStrict,
-		ServerName: s.Name, TLS: s.config.TLS,
+		Certificate:     s.config.Certificate,
+		ForceEncryption: s.config.ForceEncryption,
+		ForceStrict:     s.config.ForceStrict,
+		ServerName:      s.Name,
+		TLS:             s.config.TLS,
 	}
 	if config.Certificate.Certificate == nil {
 		cert, err := tds.SelfSigned(time.Now(), s.Name(), "localhost", "127.0.0.1")

@@ -47,7 +47,9 @@ func count(t *testing.T, ctx context.Context, db *sql.DB, query string) int {
 func TestServer_AKillLosesNoAcknowledgedRow(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.RotateBytes = 20_000 }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.RotateBytes = 20_000 },
+	})
 	n := c.Nodes[0]
 	db := n.Open(t, nil)
 	exec(t, ctx, db, "CREATE DATABASE d")
@@ -67,7 +69,8 @@ func TestServer_AKillLosesNoAcknowledgedRow(t *testing.T) {
 				}
 				defer func() { _ = db.Close() }()
 				for i := 0; ; i++ {
-					if _, err := db.ExecContext(ctx, fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d, N'round %d')", base+2*i+w, round)); err != nil {
+					if _, err := db.ExecContext(ctx,
+						fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d, N'round %d')", base+2*i+w, round)); err != nil {
 						return
 					}
 					if acknowledged.Add(1) == 40 {
@@ -99,7 +102,9 @@ func TestServer_ACleanStopSaysSo(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
 	var log syncBuffer
-	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.ErrorLog = &log }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.ErrorLog = &log },
+	})
 	n := c.Nodes[0]
 	exec(t, ctx, n.Open(t, nil), "CREATE DATABASE d")
 	s := n.Server()
@@ -109,7 +114,10 @@ func TestServer_ACleanStopSaysSo(t *testing.T) {
 	if e := <-s.Done(); e.Code != 0 {
 		t.Errorf("exit = %+v", e)
 	}
-	for _, want := range []string{"Server      SQL Server is now ready for client connections.", "SQL Server is terminating because of a system shutdown."} {
+	for _, want := range []string{
+		"Server      SQL Server is now ready for client connections.",
+		"SQL Server is terminating because of a system shutdown.",
+	} {
 		if !strings.Contains(log.String(), want) {
 			t.Errorf("the error log lacks %q:\n%s", want, log.String())
 		}
@@ -220,7 +228,8 @@ func TestFaults_ACrashAtAnyPointOfAWriteKeepsWhatWasAcknowledged(t *testing.T) {
 			exec(t, ctx, db, "EXEC mssqlsim.fault @kind = N'crashat', @point = N'"+point+"', @after = N'5'")
 			acknowledged := 0
 			for {
-				if _, err := db.ExecContext(ctx, fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d)", acknowledged)); err != nil {
+				if _, err := db.ExecContext(ctx,
+					fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d)", acknowledged)); err != nil {
 					break
 				}
 				acknowledged++
@@ -290,7 +299,9 @@ func TestFaults_AFrozenServerTakesConnectionsAndSaysNothing(t *testing.T) {
 func TestFaults_WithoutFreeWorkerThreadsTheAdministratorConnectionAnswers(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" },
+	})
 	n := c.Nodes[0]
 	db := n.Open(t, nil)
 	exec(t, ctx, db, "SELECT 1")
@@ -324,7 +335,8 @@ func TestFaults_WithoutFreeWorkerThreadsTheAdministratorConnectionAnswers(t *tes
 		t.Fatal(err)
 	}
 	defer func() { _ = second.Close() }()
-	if err := second.PingContext(ctx); err == nil || !strings.Contains(err.Error(), "dedicated administrator connection") {
+	if err := second.PingContext(ctx); err == nil ||
+		!strings.Contains(err.Error(), "dedicated administrator connection") {
 		t.Errorf("a second administrator connection: %v", err)
 	}
 	exec(t, ctx, admin, "EXEC mssqlsim.fault @kind = N'workers', @on = N'0'")
@@ -335,18 +347,28 @@ func TestFaults_WithoutFreeWorkerThreadsTheAdministratorConnectionAnswers(t *tes
 
 func TestCluster_BehavesAsRealServersHaveAnswered(t *testing.T) {
 	t.Parallel()
-	seen := fstest.MapFS{"2022.json": {Data: []byte(`{"version": "2022", "readings": {"ClusterTypeInCapitals": "true"}}`)}}
+	seen := fstest.MapFS{
+		"2022.json": {Data: []byte(`{"version": "2022", "readings": {"ClusterTypeInCapitals": "true"}}`)},
+	}
 	for _, c := range []struct {
 		name, want string
 		options    simserver.ClusterOptions
 	}{
 		{name: "nobody was asked", want: "external", options: simserver.ClusterOptions{Seen: fstest.MapFS{}}},
 		{name: "a file", want: "EXTERNAL", options: simserver.ClusterOptions{Seen: seen}},
-		{name: "the test wins", want: "external", options: simserver.ClusterOptions{Seen: seen, Change: func(_ int, c *simserver.Config) { c.Engine.Readings.ClusterTypeInCapitals = false }}},
+		{
+			name: "the test wins",
+			want: "external",
+			options: simserver.ClusterOptions{
+				Seen:   seen,
+				Change: func(_ int, c *simserver.Config) { c.Engine.Readings.ClusterTypeInCapitals = false },
+			},
+		},
 	} {
 		r := simserver.StartCluster(t, 1, c.options).MakeGroup(t, simserver.Group{})
 		var got string
-		if err := r[0].DB.QueryRowContext(deadline(t), "SELECT cluster_type_desc FROM sys.availability_groups").Scan(&got); err != nil || got != c.want {
+		if err := r[0].DB.QueryRowContext(deadline(t),
+			"SELECT cluster_type_desc FROM sys.availability_groups").Scan(&got); err != nil || got != c.want {
 			t.Errorf("%s: got %q, %v, want %q", c.name, got, err, c.want)
 		}
 	}
@@ -355,7 +377,9 @@ func TestCluster_BehavesAsRealServersHaveAnswered(t *testing.T) {
 func TestCluster_AnAttentionEndsABlockedCommit(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Engine.Readings.UnmetWaits = true }})
+	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{
+		Change: func(_ int, c *simserver.Config) { c.Engine.Readings.UnmetWaits = true },
+	})
 	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
 	exec(t, ctx, r[0].DB, "CREATE TABLE d.dbo.t (id int NOT NULL PRIMARY KEY)")
 	exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 2)")
@@ -419,8 +443,11 @@ func TestCluster_ReadIntentIsRoutedOnlyThroughAListener(t *testing.T) {
 	ctx := deadline(t)
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
-	exec(t, ctx, r[0].DB, fmt.Sprintf("ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-1' WITH (SECONDARY_ROLE (READ_ONLY_ROUTING_URL = N'TCP://127.0.0.1:%d'))", c.Nodes[1].Port))
-	exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-0' WITH (PRIMARY_ROLE (READ_ONLY_ROUTING_LIST = (N'mssql-1')))")
+	exec(t, ctx, r[0].DB, fmt.Sprintf("ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-1' WITH "+
+		"(SECONDARY_ROLE (READ_ONLY_ROUTING_URL = N'TCP://127.0.0.1:%d'))", c.Nodes[1].Port))
+	exec(t, ctx, r[0].DB,
+		"ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-0' WITH (PRIMARY_ROLE (READ_ONLY_ROUTING_LIST = "+
+			"(N'mssql-1')))")
 	lands := func(listener, intent, want string) {
 		t.Helper()
 		var got string
@@ -431,7 +458,8 @@ func TestCluster_ReadIntentIsRoutedOnlyThroughAListener(t *testing.T) {
 	}
 	lands("missing", "ReadOnly", "mssql-0")
 	for address, want := range map[string]string{"127.0.0.9": "mssql-0", "127.0.0.1": "mssql-1", "0.0.0.0": "mssql-1"} {
-		exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 ADD LISTENER N'l' (WITH IP ((N'"+address+"', N'255.0.0.0')), PORT = 1433)")
+		exec(t, ctx, r[0].DB,
+			"ALTER AVAILABILITY GROUP ag1 ADD LISTENER N'l' (WITH IP ((N'"+address+"', N'255.0.0.0')), PORT = 1433)")
 		lands(address, "ReadOnly", want)
 		lands(address, "ReadWrite", "mssql-0")
 		exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 REMOVE LISTENER N'l'")
@@ -452,26 +480,34 @@ func TestCluster_ASharedCertificate(t *testing.T) {
 		exec(t, ctx, r[i].DB, "CREATE USER dbm_user FOR LOGIN dbm_login")
 	}
 	exec(t, ctx, r[0].DB, "CREATE CERTIFICATE dbm_certificate AUTHORIZATION dbm_user WITH SUBJECT = 'dbm'")
-	if err := r[0].DB.QueryRowContext(ctx, "SELECT CERTENCODED(CERT_ID('dbm_certificate')), CERTPRIVATEKEY(CERT_ID('dbm_certificate'), 'Pvk;Passw0rd')").Scan(&public, &private); err != nil {
+	if err := r[0].DB.QueryRowContext(ctx,
+		"SELECT CERTENCODED(CERT_ID('dbm_certificate')), CERTPRIVATEKEY(CERT_ID('dbm_certificate'), "+
+			"'Pvk;Passw0rd')").Scan(&public, &private); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := x509.ParseCertificate(public); err != nil {
 		t.Errorf("CERTENCODED is no X.509 certificate: %v", err)
 	}
-	exec(t, ctx, r[1].DB, fmt.Sprintf("CREATE CERTIFICATE dbm_certificate AUTHORIZATION dbm_user FROM BINARY = 0x%x WITH PRIVATE KEY (BINARY = 0x%x, DECRYPTION BY PASSWORD = 'Pvk;Passw0rd')", public, private))
+	exec(t, ctx, r[1].DB, fmt.Sprintf("CREATE CERTIFICATE dbm_certificate AUTHORIZATION dbm_user FROM BINARY = 0x%x "+
+		"WITH PRIVATE KEY (BINARY = 0x%x, DECRYPTION BY PASSWORD = 'Pvk;Passw0rd')", public, private))
 	for i := range r {
-		exec(t, ctx, r[i].DB, fmt.Sprintf("CREATE ENDPOINT hadr_endpoint STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE dbm_certificate, ENCRYPTION = REQUIRED ALGORITHM AES)", r[i].EndpointPort))
+		exec(t, ctx, r[i].DB, fmt.Sprintf("CREATE ENDPOINT hadr_endpoint STATE = STARTED AS TCP (LISTENER_PORT = %d) "+
+			"FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE dbm_certificate, "+
+			"ENCRYPTION = REQUIRED ALGORITHM AES)", r[i].EndpointPort))
 	}
 	exec(t, ctx, r[0].DB, "GRANT CONNECT ON ENDPOINT::hadr_endpoint TO dbm_login")
 	replica := func(i int) string {
-		return fmt.Sprintf("N'%s' WITH (ENDPOINT_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC)", r[i].Name, r[i].EndpointURL)
+		return fmt.Sprintf("N'%s' WITH (ENDPOINT_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, "+
+			"FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC)", r[i].Name, r[i].EndpointURL)
 	}
-	exec(t, ctx, r[0].DB, "CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON "+replica(0)+", "+replica(1))
+	exec(t, ctx, r[0].DB,
+		"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON "+replica(0)+", "+replica(1))
 
 	// Without CONNECT on the second endpoint the first is not let in.
 	short, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	if _, err := r[1].DB.ExecContext(short, "ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL)"); err == nil {
+	if _, err := r[1].DB.ExecContext(short,
+		"ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL)"); err == nil {
 		t.Fatal("JOIN went through although the primary may not connect")
 	}
 	exec(t, ctx, r[1].DB, "GRANT CONNECT ON ENDPOINT::hadr_endpoint TO dbm_login")

@@ -68,9 +68,17 @@ func (l logins) Login(ctx context.Context, conn *tds.Conn, login tds.Login) (tds
 	address, portText, _ := net.SplitHostPort(login.ClientAddr)
 	port, _ := strconv.Atoi(portText)
 	request := engine.LoginRequest{
-		User: login.User, Password: login.Password, Database: login.Database,
-		HostName: login.Host, AppName: login.App, ClientInterface: login.Library,
-		Address: address, Port: port, Encrypted: login.Encrypted, ReadOnlyIntent: login.ReadOnlyIntent, Admin: l.admin,
+		User:            login.User,
+		Password:        login.Password,
+		Database:        login.Database,
+		HostName:        login.Host,
+		AppName:         login.App,
+		ClientInterface: login.Library,
+		Address:         address,
+		Port:            port,
+		Encrypted:       login.Encrypted,
+		ReadOnlyIntent:  login.ReadOnlyIntent,
+		Admin:           l.admin,
 	}
 	if login.Integrated {
 		if err := l.server.authenticate(&request, login.SSPI); err != nil {
@@ -99,7 +107,9 @@ func (l logins) Login(ctx context.Context, conn *tds.Conn, login tds.Login) (tds
 	l.server.sessions.add(t.ID(), s)
 	database := t.State().Database
 	return s, tds.LoginResult{
-		SPID: int(t.ID()), Database: database, Language: "us_english",
+		SPID:     int(t.ID()),
+		Database: database,
+		Language: "us_english",
 		Messages: []tds.Message{
 			{Number: 5701, State: 2, Line: 1, Text: "Changed database context to '" + database + "'."},
 			{Number: 5703, State: 1, Line: 1, Text: "Changed language setting to us_english."},
@@ -292,7 +302,14 @@ func (s sink) Message(m tsql.Message) {
 	if !s.open() {
 		return
 	}
-	_ = s.out.Message(tds.Message{Number: m.Number, State: m.State, Class: m.Class, Text: m.Text, Proc: m.Procedure, Line: int32(m.Line)})
+	_ = s.out.Message(tds.Message{
+		Number: m.Number,
+		State:  m.State,
+		Class:  m.Class,
+		Text:   m.Text,
+		Proc:   m.Procedure,
+		Line:   int32(m.Line),
+	})
 	if m.NoWait {
 		_ = s.out.Flush()
 	}
@@ -303,7 +320,14 @@ func (s sink) Done(d tsql.Done) {
 	if !s.open() {
 		return
 	}
-	_ = s.out.Done(tds.Done{Count: d.Count, Counted: d.Counted, Failed: d.Failed, Command: d.Command, InProc: d.InProc, Proc: d.Proc})
+	_ = s.out.Done(tds.Done{
+		Count:   d.Count,
+		Counted: d.Counted,
+		Failed:  d.Failed,
+		Command: d.Command,
+		InProc:  d.InProc,
+		Proc:    d.Proc,
+	})
 }
 
 // ReturnStatus implements tsql.ResultSink.

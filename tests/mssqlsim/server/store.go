@@ -68,7 +68,8 @@ func openStore(dir string, snapshot, replay func([]byte) error) (*store, error) 
 		}
 		payload, rest, err := readFrame(b)
 		if err != nil || len(rest) > 0 {
-			return nil, fmt.Errorf("open store: %s is damaged: restore the volume from a backup", s.name(snapshotPrefix, s.gen))
+			return nil, fmt.Errorf("open store: %s is damaged: restore the volume from a backup",
+				s.name(snapshotPrefix, s.gen))
 		}
 		if err := snapshot(payload); err != nil {
 			return nil, fmt.Errorf("open store: read snapshot: %w", err)

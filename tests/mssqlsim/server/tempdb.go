@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-// createTempDB creates the files of tempdb, empty, where the catalog has them. As on a real server, the start fails if they were
-// moved to a folder that is missing.
+// createTempDB creates the files of tempdb, empty, where the catalog has them. As on a real server, the start fails if
+// they were moved to a folder that is missing.
 func createTempDB(disk *engine.Disk, config engine.Config) error {
 	for _, d := range disk.Databases {
 		if d.State.Name != "tempdb" {

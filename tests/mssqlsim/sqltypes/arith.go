@@ -38,7 +38,8 @@ func ArithType(op byte, a, b Type) (Type, error) {
 		}
 		if !ok(a) || !ok(b) {
 			if a.IsTemporal() && b.IsTemporal() {
-				return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.", a.ID.Name(), opName(op))
+				return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.",
+					a.ID.Name(), opName(op))
 			}
 			return Type{}, errClash(a, b)
 		}
@@ -62,13 +63,15 @@ func ArithType(op byte, a, b Type) (Type, error) {
 			if a.ID != b.ID && a.ID.precedence() > 8 && b.ID.precedence() > 8 {
 				return Type{}, errClash(a, b)
 			}
-			return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.", t.ID.Name(), opName(op))
+			return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.",
+				t.ID.Name(), opName(op))
 		}
 	}
 	switch op {
 	case '&', '|', '^', '%':
 		if a.IsFloat() || b.IsFloat() || (op != '%' && (a.IsDecimal() || b.IsDecimal())) {
-			return Type{}, Errf(402, 16, 1, "The data types %s and %s are incompatible in the '%s' operator.", a.ID.Name(), b.ID.Name(), string(op))
+			return Type{}, Errf(402, 16, 1, "The data types %s and %s are incompatible in the '%s' operator.",
+				a.ID.Name(), b.ID.Name(), string(op))
 		}
 	}
 	if a.ID == Bit && b.ID == Bit {
@@ -138,7 +141,8 @@ func opName(op byte) string {
 // Arith computes a op b for op in + - * / % & | ^. NULL with anything is NULL of the result type.
 func Arith(op byte, a, b Value) (Value, error) {
 	if a.vari || b.vari {
-		return Value{}, Errf(402, 16, 1, "The data types sql_variant and sql_variant are incompatible in the %s operator.", opName(op))
+		return Value{}, Errf(402, 16, 1,
+			"The data types sql_variant and sql_variant are incompatible in the %s operator.", opName(op))
 	}
 	t, err := ArithType(op, a.typ, b.typ)
 	if err != nil {
@@ -391,7 +395,8 @@ func ParseNumber(lit string) (Value, error) {
 	}
 	digits := max(len(strings.TrimLeft(n.String(), "-")), scale)
 	if scale > 38 || digits > 38 {
-		return Value{}, Errf(1007, 15, 1, "The number '%s' is out of the range for numeric representation (maximum precision 38).", lit)
+		return Value{}, Errf(1007, 15, 1,
+			"The number '%s' is out of the range for numeric representation (maximum precision 38).", lit)
 	}
 	return NewDecimal(Type{ID: Numeric, Prec: uint8(max(digits, 1)), Scale: uint8(scale)}, n)
 }

@@ -6,12 +6,16 @@ func Assign(v Value, t Type) (Value, error) {
 		return v, nil
 	}
 	if v.IsVariant() && t.ID != SQLVariant && !v.IsNull() {
-		return v, Errf(257, 16, 3, "Implicit conversion from data type sql_variant to %s is not allowed. Use the CONVERT function to run this query.", t.ID.Name())
+		return v, Errf(257, 16, 3,
+			"Implicit conversion from data type sql_variant to %s is not allowed. "+
+				"Use the CONVERT function to run this query.", t.ID.Name())
 	}
 	if !v.IsNull() && !ImplicitOK(v.Type(), t) {
 		from := v.Type()
 		if (from.IsTemporal() && t.IsNumber()) || (from.IsString() && t.IsBinary()) {
-			return v, Errf(257, 16, 3, "Implicit conversion from data type %s to %s is not allowed. Use the CONVERT function to run this query.", from.ID.Name(), t.ID.Name())
+			return v, Errf(257, 16, 3,
+				"Implicit conversion from data type %s to %s is not allowed. "+
+					"Use the CONVERT function to run this query.", from.ID.Name(), t.ID.Name())
 		}
 		return v, Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s", from.ID.Name(), t.ID.Name())
 	}

@@ -22,7 +22,12 @@ func ImplicitOK(from, to Type) bool {
 	case to.IsString():
 		return true
 	case from.IsBinary():
-		return to.IsBinary() || to.IsInteger() || to.IsDecimal() || to.ID == UniqueIdentifier || to.ID == DateTime || to.ID == SmallDateTime
+		return to.IsBinary() ||
+			to.IsInteger() ||
+			to.IsDecimal() ||
+			to.ID == UniqueIdentifier ||
+			to.ID == DateTime ||
+			to.ID == SmallDateTime
 	case to.IsBinary():
 		return from.IsInteger() || from.IsDecimal() || from.ID == UniqueIdentifier
 	case from.IsNumber():
@@ -87,7 +92,8 @@ func fitText(v Value, t Type, s string) (Value, error) {
 			case v.typ.IsDecimal(), v.typ.IsFloat():
 				return Value{}, errOverflow(t)
 			case v.typ.ID == UniqueIdentifier:
-				return Value{}, Errf(8170, 16, 2, "Insufficient result space to convert uniqueidentifier value to char.")
+				return Value{}, Errf(8170, 16, 2,
+					"Insufficient result space to convert uniqueidentifier value to char.")
 			}
 			s = CutText(s, int(t.Len))
 			n = textLen(s)
@@ -151,7 +157,8 @@ func castInt(v Value, t Type) (Value, error) {
 		}
 		n.Quo(n, pow10(int(v.typ.Scale)))
 		if !n.IsInt64() || n.Int64() < lo || n.Int64() > hi {
-			return Value{}, Errf(8115, 16, 8, "Arithmetic overflow error converting %s to data type %s.", v.typ.ID.Name(), t.ID.Name())
+			return Value{}, Errf(8115, 16, 8, "Arithmetic overflow error converting %s to data type %s.",
+				v.typ.ID.Name(), t.ID.Name())
 		}
 		return Value{typ: t, ok: true, lo: uint64(n.Int64())}, nil
 	case v.typ.IsFloat():
@@ -160,7 +167,8 @@ func castInt(v Value, t Type) (Value, error) {
 			return NewBit(v.Float64() != 0), nil
 		}
 		if f < float64(lo) || f > float64(hi) || f >= math.MaxInt64 {
-			return Value{}, Errf(232, 16, 3, "Arithmetic overflow error for type %s, value = %f.", t.ID.Name(), v.Float64())
+			return Value{}, Errf(232, 16, 3, "Arithmetic overflow error for type %s, value = %f.",
+				t.ID.Name(), v.Float64())
 		}
 		return Value{typ: t, ok: true, lo: uint64(int64(f))}, nil
 	case v.typ.IsString():
@@ -215,7 +223,8 @@ func textToInt(v Value, t Type, lo, hi int64) (Value, error) {
 		if t.ID == BigInt {
 			return Value{}, Errf(8114, 16, 5, "Error converting data type %s to bigint.", v.typ.ID.Name())
 		}
-		return Value{}, Errf(245, 16, 1, "Conversion failed when converting the %s value '%s' to data type %s.", v.typ.ID.Name(), v.s, t.ID.Name())
+		return Value{}, Errf(245, 16, 1, "Conversion failed when converting the %s value '%s' to data type %s.",
+			v.typ.ID.Name(), v.s, t.ID.Name())
 	}
 	if s == "" {
 		return Value{typ: t, ok: true}, nil
@@ -236,11 +245,16 @@ func textToInt(v Value, t Type, lo, hi int64) (Value, error) {
 	if err != nil || n < lo || n > hi {
 		switch t.ID {
 		case TinyInt:
-			return Value{}, Errf(244, 16, 1, "The conversion of the %s value '%s' overflowed an INT1 column. Use a larger integer column.", v.typ.ID.Name(), v.s)
+			return Value{}, Errf(244, 16, 1,
+				"The conversion of the %s value '%s' overflowed an INT1 column. Use a larger integer column.",
+				v.typ.ID.Name(), v.s)
 		case SmallInt:
-			return Value{}, Errf(244, 16, 2, "The conversion of the %s value '%s' overflowed an INT2 column. Use a larger integer column.", v.typ.ID.Name(), v.s)
+			return Value{}, Errf(244, 16, 2,
+				"The conversion of the %s value '%s' overflowed an INT2 column. Use a larger integer column.",
+				v.typ.ID.Name(), v.s)
 		case Int:
-			return Value{}, Errf(248, 16, 1, "The conversion of the %s value '%s' overflowed an int column.", v.typ.ID.Name(), v.s)
+			return Value{}, Errf(248, 16, 1, "The conversion of the %s value '%s' overflowed an int column.",
+				v.typ.ID.Name(), v.s)
 		}
 		return Value{}, Errf(8115, 16, 2, "Arithmetic overflow error converting expression to data type bigint.")
 	}
@@ -249,7 +263,8 @@ func textToInt(v Value, t Type, lo, hi int64) (Value, error) {
 
 func castDecimal(v Value, t Type) (Value, error) {
 	overflow := func() (Value, error) {
-		return Value{}, Errf(8115, 16, 8, "Arithmetic overflow error converting %s to data type %s.", v.typ.ID.Name(), t.ID.Name())
+		return Value{}, Errf(8115, 16, 8, "Arithmetic overflow error converting %s to data type %s.",
+			v.typ.ID.Name(), t.ID.Name())
 	}
 	var n *big.Int
 	switch {
@@ -442,7 +457,8 @@ func castGUID(v Value, t Type) (Value, error) {
 	case v.typ.IsString():
 		g, ok := ParseGUID(strings.TrimSpace(v.s))
 		if !ok {
-			return Value{}, Errf(8169, 16, 2, "Conversion failed when converting from a character string to uniqueidentifier.")
+			return Value{}, Errf(8169, 16, 2,
+				"Conversion failed when converting from a character string to uniqueidentifier.")
 		}
 		return NewGUID(g), nil
 	case v.typ.IsBinary():
@@ -497,9 +513,11 @@ func castTemporal(v Value, t Type, style int) (Value, error) {
 		}
 		if !ok {
 			if t.ID == SmallDateTime {
-				return Value{}, Errf(295, 16, 3, "Conversion failed when converting character string to smalldatetime data type.")
+				return Value{}, Errf(295, 16, 3,
+					"Conversion failed when converting character string to smalldatetime data type.")
 			}
-			return Value{}, Errf(241, 16, 1, "Conversion failed when converting date and/or time from character string.")
+			return Value{}, Errf(241, 16, 1,
+				"Conversion failed when converting date and/or time from character string.")
 		}
 		ticks = n
 		off = int64(o)
@@ -521,8 +539,11 @@ func castTemporal(v Value, t Type, style int) (Value, error) {
 	}
 	_ = style // styles only restrict which text forms the product accepts; all of them are taken here
 	switch {
-	case t.ID == DateTime && ticks < dateTimeMin, t.ID == SmallDateTime && (ticks < origin1900 || ticks >= origin1900+(smallLastDays+1)*tickDay):
-		return Value{}, Errf(242, 16, 3, "The conversion of a %s data type to a %s data type resulted in an out-of-range value.", v.typ.ID.Name(), t.ID.Name())
+	case t.ID == DateTime && ticks < dateTimeMin,
+		t.ID == SmallDateTime && (ticks < origin1900 || ticks >= origin1900+(smallLastDays+1)*tickDay):
+		return Value{}, Errf(242, 16, 3,
+			"The conversion of a %s data type to a %s data type resulted in an out-of-range value.",
+			v.typ.ID.Name(), t.ID.Name())
 	}
 	w := Value{typ: t, ok: true, lo: uint64(ticks)}
 	if t.ID == DateTimeOffset {

@@ -168,7 +168,8 @@ func formatFloat8(f float64, digits int) string {
 }
 
 func errStyle(style int, from Type) *Error {
-	return Errf(281, 16, 1, "%d is not a valid style number when converting from %s to a character string.", style, from.ID.Name())
+	return Errf(281, 16, 1, "%d is not a valid style number when converting from %s to a character string.",
+		style, from.ID.Name())
 }
 
 // formatStyle renders a temporal value in one of CONVERT's styles.
@@ -228,7 +229,9 @@ func formatStyle(v Value, style int) (string, error) {
 	case 8, 24, 108:
 		return clock, nil
 	case 9, 109:
-		return both(fmt.Sprintf("%s %2d %04d", mon, d, y), fmt.Sprintf("%2d:%02d:%02d%s%s", h12, t.Minute(), t.Second(), strings.Replace(frac, ".", colonFor(v), 1), ap)), nil
+		return both(fmt.Sprintf("%s %2d %04d", mon, d, y), fmt.Sprintf(
+			"%2d:%02d:%02d%s%s", h12, t.Minute(), t.Second(), strings.Replace(frac, ".", colonFor(v), 1), ap,
+		)), nil
 	case 10, 110:
 		return fmt.Sprintf("%02d-%02d-%s", m, d, yearText(y, style)), nil
 	case 11, 111:

@@ -65,39 +65,172 @@ func TestCastGivesTheProductsValuesAndErrorNumbers(t *testing.T) {
 		{name: "int beyond tinyint overflows", in: NewInt(300), to: "tinyint", style: 0, want: "", errNo: 220},
 		{name: "bigint beyond int overflows", in: NewBigInt(1 << 40), to: "int", style: 0, want: "", errNo: 8115},
 		{name: "letters to numeric fail", in: NewVarChar("abc"), to: "numeric(10,2)", style: 0, want: "", errNo: 8114},
-		{name: "numeric rounds half away from zero", in: num(t, "2.345"), to: "numeric(10,2)", style: 0, want: "2.35", errNo: 0},
+		{
+			name:  "numeric rounds half away from zero",
+			in:    num(t, "2.345"),
+			to:    "numeric(10,2)",
+			style: 0,
+			want:  "2.35",
+			errNo: 0,
+		},
 		{name: "numeric to int truncates", in: num(t, "-2.9"), to: "int", style: 0, want: "-2", errNo: 0},
 		{name: "numeric too large", in: NewInt(1000), to: "numeric(3,1)", style: 0, want: "", errNo: 8115},
 		{name: "text is cut by CAST", in: NewNVarChar("hello"), to: "nvarchar(3)", style: 0, want: "hel", errNo: 0},
 		{name: "char pads", in: NewVarChar("ab"), to: "char(4)", style: 0, want: "ab  ", errNo: 0},
-		{name: "an int that does not fit its text is a star", in: NewInt(12345), to: "varchar(3)", style: 0, want: "*", errNo: 0},
-		{name: "non-1252 text becomes question marks in varchar", in: NewNVarChar("añ中"), to: "varchar(10)", style: 0, want: "añ?", errNo: 0},
+		{
+			name:  "an int that does not fit its text is a star",
+			in:    NewInt(12345),
+			to:    "varchar(3)",
+			style: 0,
+			want:  "*",
+			errNo: 0,
+		},
+		{
+			name:  "non-1252 text becomes question marks in varchar",
+			in:    NewNVarChar("añ中"),
+			to:    "varchar(10)",
+			style: 0,
+			want:  "añ?",
+			errNo: 0,
+		},
 		{name: "true is a bit", in: NewVarChar("TRUE"), to: "bit", style: 0, want: "1", errNo: 0},
 		{name: "any number is a bit", in: NewInt(-7), to: "bit", style: 0, want: "1", errNo: 0},
-		{name: "date text to datetime", in: NewVarChar("2026-11-29 23:05:07.126"), to: "datetime", style: 0, want: "2026-11-29 23:05:07.127", errNo: 0},
-		{name: "iso T text", in: NewVarChar("2026-11-29T23:05:07"), to: "datetime2(0)", style: 0, want: "2026-11-29 23:05:07", errNo: 0},
-		{name: "compact date", in: NewVarChar("20261129"), to: "datetime", style: 0, want: "2026-11-29 00:00:00.000", errNo: 0},
-		{name: "month name", in: NewVarChar("Nov 29 2026 11:05PM"), to: "datetime", style: 0, want: "2026-11-29 23:05:00.000", errNo: 0},
+		{
+			name:  "date text to datetime",
+			in:    NewVarChar("2026-11-29 23:05:07.126"),
+			to:    "datetime",
+			style: 0,
+			want:  "2026-11-29 23:05:07.127",
+			errNo: 0,
+		},
+		{
+			name:  "iso T text",
+			in:    NewVarChar("2026-11-29T23:05:07"),
+			to:    "datetime2(0)",
+			style: 0,
+			want:  "2026-11-29 23:05:07",
+			errNo: 0,
+		},
+		{
+			name:  "compact date",
+			in:    NewVarChar("20261129"),
+			to:    "datetime",
+			style: 0,
+			want:  "2026-11-29 00:00:00.000",
+			errNo: 0,
+		},
+		{
+			name:  "month name",
+			in:    NewVarChar("Nov 29 2026 11:05PM"),
+			to:    "datetime",
+			style: 0,
+			want:  "2026-11-29 23:05:00.000",
+			errNo: 0,
+		},
 		{name: "nonsense date", in: NewVarChar("yesterday"), to: "datetime", style: 0, want: "", errNo: 241},
-		{name: "a day that does not exist", in: NewVarChar("2026-02-30"), to: "datetime2", style: 0, want: "", errNo: 241},
+		{
+			name:  "a day that does not exist",
+			in:    NewVarChar("2026-02-30"),
+			to:    "datetime2",
+			style: 0,
+			want:  "",
+			errNo: 241,
+		},
 		{name: "datetime starts in 1753", in: NewVarChar("1700-01-01"), to: "datetime", style: 0, want: "", errNo: 242},
 		{name: "zero is 1900", in: NewInt(0), to: "datetime", style: 0, want: "1900-01-01 00:00:00.000", errNo: 0},
-		{name: "datetime default text", in: NewTime(TDateTime, day), to: "varchar(30)", style: 0, want: "Nov 29 2026 11:05PM", errNo: 0},
-		{name: "datetime style 120", in: NewTime(TDateTime, day), to: "varchar(30)", style: 120, want: "2026-11-29 23:05:07", errNo: 0},
-		{name: "datetime style 126", in: NewTime(TDateTime, day), to: "varchar(30)", style: 126, want: "2026-11-29T23:05:07.123", errNo: 0},
-		{name: "datetime style 112", in: NewTime(TDateTime, day), to: "varchar(8)", style: 112, want: "20261129", errNo: 0},
-		{name: "datetime style 108 for hhmmss", in: NewTime(TDateTime, day), to: "varchar(8)", style: 108, want: "23:05:07", errNo: 0},
-		{name: "datetime2 default text", in: NewTime(TDateTime2, day), to: "varchar(30)", style: 0, want: "2026-11-29 23:05:07.1234567", errNo: 0},
+		{
+			name:  "datetime default text",
+			in:    NewTime(TDateTime, day),
+			to:    "varchar(30)",
+			style: 0,
+			want:  "Nov 29 2026 11:05PM",
+			errNo: 0,
+		},
+		{
+			name:  "datetime style 120",
+			in:    NewTime(TDateTime, day),
+			to:    "varchar(30)",
+			style: 120,
+			want:  "2026-11-29 23:05:07",
+			errNo: 0,
+		},
+		{
+			name:  "datetime style 126",
+			in:    NewTime(TDateTime, day),
+			to:    "varchar(30)",
+			style: 126,
+			want:  "2026-11-29T23:05:07.123",
+			errNo: 0,
+		},
+		{
+			name:  "datetime style 112",
+			in:    NewTime(TDateTime, day),
+			to:    "varchar(8)",
+			style: 112,
+			want:  "20261129",
+			errNo: 0,
+		},
+		{
+			name:  "datetime style 108 for hhmmss",
+			in:    NewTime(TDateTime, day),
+			to:    "varchar(8)",
+			style: 108,
+			want:  "23:05:07",
+			errNo: 0,
+		},
+		{
+			name:  "datetime2 default text",
+			in:    NewTime(TDateTime2, day),
+			to:    "varchar(30)",
+			style: 0,
+			want:  "2026-11-29 23:05:07.1234567",
+			errNo: 0,
+		},
 		{name: "unknown style", in: NewTime(TDateTime, day), to: "varchar(30)", style: 99, want: "", errNo: 281},
 		{name: "binary style 1", in: NewBinary([]byte{0xAB, 1}), to: "varchar(10)", style: 1, want: "0xAB01", errNo: 0},
 		{name: "binary style 2", in: NewBinary([]byte{0xAB, 1}), to: "varchar(10)", style: 2, want: "AB01", errNo: 0},
-		{name: "text style 1 to binary", in: NewVarChar("0xab01"), to: "varbinary(8)", style: 1, want: "0xAB01", errNo: 0},
+		{
+			name:  "text style 1 to binary",
+			in:    NewVarChar("0xab01"),
+			to:    "varbinary(8)",
+			style: 1,
+			want:  "0xAB01",
+			errNo: 0,
+		},
 		{name: "bad hexadecimal", in: NewVarChar("0xzz"), to: "varbinary(8)", style: 1, want: "", errNo: 8114},
-		{name: "nvarchar to binary is UTF-16", in: NewNVarChar("A"), to: "varbinary(8)", style: 0, want: "0x4100", errNo: 0},
-		{name: "int to binary is big-endian", in: NewInt(258), to: "varbinary(8)", style: 0, want: "0x00000102", errNo: 0},
+		{
+			name:  "nvarchar to binary is UTF-16",
+			in:    NewNVarChar("A"),
+			to:    "varbinary(8)",
+			style: 0,
+			want:  "0x4100",
+			errNo: 0,
+		},
+		{
+			name:  "int to binary is big-endian",
+			in:    NewInt(258),
+			to:    "varbinary(8)",
+			style: 0,
+			want:  "0x00000102",
+			errNo: 0,
+		},
 		{name: "binary to int", in: NewBinary([]byte{1, 2}), to: "int", style: 0, want: "258", errNo: 0},
-		{name: "guid text", in: NewGUID(guid), to: "nvarchar(36)", style: 0, want: "6F9619FF-8B86-D011-B42D-00C04FC964FF", errNo: 0},
-		{name: "guid to binary swaps", in: NewGUID(guid), to: "binary(16)", style: 0, want: "0xFF19966F868B11D0B42D00C04FC964FF", errNo: 0},
+		{
+			name:  "guid text",
+			in:    NewGUID(guid),
+			to:    "nvarchar(36)",
+			style: 0,
+			want:  "6F9619FF-8B86-D011-B42D-00C04FC964FF",
+			errNo: 0,
+		},
+		{
+			name:  "guid to binary swaps",
+			in:    NewGUID(guid),
+			to:    "binary(16)",
+			style: 0,
+			want:  "0xFF19966F868B11D0B42D00C04FC964FF",
+			errNo: 0,
+		},
 		{name: "guid needs room", in: NewGUID(guid), to: "varchar(10)", style: 0, want: "", errNo: 8170},
 		{name: "nonsense guid", in: NewVarChar("x"), to: "uniqueidentifier", style: 0, want: "", errNo: 8169},
 		{name: "int is no guid", in: NewInt(1), to: "uniqueidentifier", style: 0, want: "", errNo: 206},
@@ -205,8 +338,13 @@ func samples(t *testing.T) []Value {
 		t.Fatal(err)
 	}
 	return []Value{
-		{}, Null(TSysName), NewBit(true), NewTinyInt(200), NewSmallInt(-5), NewInt(-1), NewBigInt(1 << 62),
-		NewFloat(-2.5e-7), NewNVarChar("z\u00e9 \U0001F600"), NewVarChar(""), NewSysName("AG"), NewBinary([]byte{0, 1, 255}),
+		{},
+		Null(TSysName), NewBit(true), NewTinyInt(200), NewSmallInt(-5), NewInt(-1), NewBigInt(1 << 62),
+		NewFloat(-2.5e-7),
+		NewNVarChar("z\u00e9 \U0001F600"),
+		NewVarChar(""),
+		NewSysName("AG"),
+		NewBinary([]byte{0, 1, 255}),
 		NewGUID(guid), NewTime(TDateTime, day), NewTime(TDateTime2, day), NewTime(TDate, day), NewTime(TTime, day),
 		NewTime(TDateTimeOffset, day.In(time.FixedZone("", 3600))), neg, NewLSN(1 << 63), NewInt(3).AsVariant(),
 	}
@@ -254,12 +392,21 @@ func TestDateTimeWireFormHasTicksOfAThreeHundredth(t *testing.T) {
 
 func TestTypeNamesRoundTrip(t *testing.T) {
 	t.Parallel()
-	for _, s := range []string{"int", "nvarchar(60)", "nvarchar(max)", "sysname", "numeric(25,0)", "decimal(18,2)", "datetime", "datetime2(7)", "varbinary(85)", "uniqueidentifier", "sql_variant", "bit", "float", "real"} {
+	for _, s := range []string{
+		"int", "nvarchar(60)", "nvarchar(max)", "sysname", "numeric(25,0)", "decimal(18,2)", "datetime", "datetime2(7)",
+		"varbinary(85)", "uniqueidentifier", "sql_variant", "bit", "float", "real",
+	} {
 		if got := mustType(t, s).String(); got != s {
 			t.Errorf("ParseType(%q).String() = %q", s, got)
 		}
 	}
-	for in, no := range map[string]int32{"nvarchar(5000)": 131, "money": 2715, "int(3)": 2716, "decimal(40,0)": 2750, "datetime2(9)": 1002} {
+	for in, no := range map[string]int32{
+		"nvarchar(5000)": 131,
+		"money":          2715,
+		"int(3)":         2716,
+		"decimal(40,0)":  2750,
+		"datetime2(9)":   1002,
+	} {
 		if _, err := ParseType(in); number(err) != no {
 			t.Errorf("ParseType(%q): %v, want %d", in, err, no)
 		}
@@ -287,7 +434,9 @@ func FuzzDecodeValueNeverPanicsAndRoundTrips(f *testing.F) {
 }
 
 func FuzzCastTextNeverPanics(f *testing.F) {
-	for _, s := range []string{"12", "2026-11-29 11:05PM", "6F9619FF-8B86-D011-B42D-00C04FC964FF", "1e5", "-.5", "0xab", "12:30 +02:00"} {
+	for _, s := range []string{
+		"12", "2026-11-29 11:05PM", "6F9619FF-8B86-D011-B42D-00C04FC964FF", "1e5", "-.5", "0xab", "12:30 +02:00",
+	} {
 		f.Add(s, 0)
 	}
 	f.Fuzz(func(t *testing.T, s string, style int) {

@@ -201,7 +201,8 @@ func ParseType(s string) (Type, error) {
 func NewType(id ID, args []int, defLen int) (Type, error) {
 	t := Type{ID: id}
 	bad := func() (Type, error) {
-		return Type{}, Errf(2716, 16, 1, "Column, parameter, or variable #1: Cannot specify a column width on data type %s.", id.Name())
+		return Type{}, Errf(2716, 16, 1,
+			"Column, parameter, or variable #1: Cannot specify a column width on data type %s.", id.Name())
 	}
 	arg := func(i, def int) int {
 		if i < len(args) {
@@ -225,7 +226,9 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		case n == 0:
 			return Type{}, Errf(1001, 15, 1, "Length or precision specification 0 is invalid.")
 		case n < 0, n > limit:
-			return Type{}, Errf(131, 15, 3, "The size (%d) given to the type '%s' exceeds the maximum allowed for any data type (%d).", n, id.Name(), 8000)
+			return Type{}, Errf(131, 15, 3,
+				"The size (%d) given to the type '%s' exceeds the maximum allowed for any data type (%d).",
+				n, id.Name(), 8000)
 		}
 		t.Len = int32(n)
 	case SysName:
@@ -242,7 +245,8 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		p := arg(0, 18)
 		s := arg(1, 0)
 		if len(args) > 2 || p < 1 || p > 38 {
-			return Type{}, Errf(2750, 16, 1, "Column or parameter #1: Specified column precision %d is greater than the maximum precision of 38.", p)
+			return Type{}, Errf(2750, 16, 1,
+				"Column or parameter #1: Specified column precision %d is greater than the maximum precision of 38.", p)
 		}
 		if s < 0 || s > p {
 			return Type{}, Errf(183, 15, 1, "The scale (%d) for column '' must be within the range 0 to %d.", s, p)
@@ -346,7 +350,9 @@ func Unify(a, b Type) Type {
 		case id == SysName, id == NChar && lo.ID == VarChar:
 			id = NVarChar
 		}
-		if (hi.ID == Char && lo.ID == Char) || (hi.ID == NChar && lo.ID == NChar) || (hi.ID == Binary && lo.ID == Binary) {
+		if (hi.ID == Char && lo.ID == Char) ||
+			(hi.ID == NChar && lo.ID == NChar) ||
+			(hi.ID == Binary && lo.ID == Binary) {
 			return Type{ID: id, Len: max(hi.Len, lo.Len)}
 		}
 		if hi.Len == Max || lo.Len == Max {

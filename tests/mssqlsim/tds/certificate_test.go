@@ -18,7 +18,9 @@ func TestHandshake_SendsTheServersCertificateAlone(t *testing.T) {
 	addr := start(t, &fakeHandler{}, func(c *tds.Config) {
 		c.Certificate.Certificate = append(c.Certificate.Certificate[:1:1], behind.Certificate[0])
 	})
-	dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"tds/8.0"}}} //nolint:gosec // only what is sent counts
+	dialer := tls.Dialer{
+		Config: &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"tds/8.0"}},
+	} //nolint:gosec // only what is sent counts
 	conn, err := dialer.DialContext(t.Context(), "tcp", addr)
 	if err != nil {
 		t.Fatal(err)

@@ -166,7 +166,8 @@ func (c *Conn) logIn(ctx context.Context) (ok bool, err error) {
 	case version>>24 < 0x72 || version > tdsVersion74:
 		version = tdsVersion74
 	}
-	login.ClientAddr, login.ServerAddr, login.Encrypted = c.raw.RemoteAddr().String(), c.raw.LocalAddr().String(), c.encrypted
+	login.ClientAddr, login.ServerAddr, login.Encrypted = c.raw.RemoteAddr().String(), c.raw.LocalAddr().String(),
+		c.encrypted
 	c.login = login
 
 	ctx, cancel := context.WithTimeout(ctx, c.server.LoginTimeout)

@@ -27,7 +27,12 @@ func open(t *testing.T, addr string, options ...string) *sql.DB {
 		k, v, _ := strings.Cut(o, "=")
 		query.Set(k, v)
 	}
-	u := url.URL{Scheme: "sqlserver", User: url.UserPassword(fakeUser, fakePassword), Host: addr, RawQuery: query.Encode()}
+	u := url.URL{
+		Scheme:   "sqlserver",
+		User:     url.UserPassword(fakeUser, fakePassword),
+		Host:     addr,
+		RawQuery: query.Encode(),
+	}
 	db, err := sql.Open("sqlserver", u.String())
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +103,9 @@ func TestLogin_ForcedStrictRefusesTDS7(t *testing.T) {
 		t.Error("a TDS 7.4 login went through")
 	}
 	var s string
-	if err := open(t, addr, "encrypt=strict", "TrustServerCertificate=false", "certificate="+h.certificate).QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
+	if err := open(t, addr, "encrypt=strict", "TrustServerCertificate=false", "certificate="+h.certificate).
+		QueryRowContext(t.Context(), "SELECT DB").
+		Scan(&s); err != nil {
 		t.Errorf("a strict login: %v", err)
 	}
 }
@@ -114,7 +121,9 @@ func TestLogin_ReadIntentIsRouted(t *testing.T) {
 	h := &fakeHandler{routing: &tds.Routing{Host: host, Port: p}}
 	first := start(t, h, nil)
 	var s string
-	if err := open(t, first, "ApplicationIntent=ReadOnly", "database=ro").QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
+	if err := open(t, first, "ApplicationIntent=ReadOnly", "database=ro").
+		QueryRowContext(t.Context(), "SELECT DB").
+		Scan(&s); err != nil {
 		t.Fatal(err)
 	}
 	if len(h.logins) != 1 || !h.logins[0].ReadOnlyIntent || len(h.requests) != 0 {
@@ -154,23 +163,78 @@ func TestTypes_EveryTypeArrivesAsTheDriverShowsIt(t *testing.T) {
 		{name: "bigint", typ: sqltypes.TBigInt, in: sqltypes.NewBigInt(math.MaxInt64), want: int64(math.MaxInt64)},
 		{name: "int in a bigint column", typ: sqltypes.TBigInt, in: sqltypes.NewInt(-1), want: int64(-1)},
 		{name: "float", typ: sqltypes.TFloat, in: sqltypes.NewFloat(1.5e300), want: 1.5e300},
-		{name: "numeric(25,0)", typ: sqltypes.TLSN, in: mustDecimal(t, sqltypes.TLSN, "1234567890123456789012345"), want: []byte("1234567890123456789012345")},
-		{name: "negative decimal", typ: sqltypes.TNumeric(10, 2), in: mustDecimal(t, sqltypes.TNumeric(10, 2), "-1234"), want: []byte("-12.34")},
-		{name: "nvarchar", typ: sqltypes.TNVarChar(60), in: sqltypes.NewNVarChar("SYNCHRONIZED ä€𝄞"), want: "SYNCHRONIZED ä€𝄞"},
+		{
+			name: "numeric(25,0)",
+			typ:  sqltypes.TLSN,
+			in:   mustDecimal(t, sqltypes.TLSN, "1234567890123456789012345"),
+			want: []byte("1234567890123456789012345"),
+		},
+		{
+			name: "negative decimal",
+			typ:  sqltypes.TNumeric(10, 2),
+			in:   mustDecimal(t, sqltypes.TNumeric(10, 2), "-1234"),
+			want: []byte("-12.34"),
+		},
+		{
+			name: "nvarchar",
+			typ:  sqltypes.TNVarChar(60),
+			in:   sqltypes.NewNVarChar("SYNCHRONIZED ä€𝄞"),
+			want: "SYNCHRONIZED ä€𝄞",
+		},
 		{name: "nvarchar(max)", typ: sqltypes.TNVarCharMax, in: sqltypes.NewNVarChar(long), want: long},
 		{name: "empty nvarchar(max)", typ: sqltypes.TNVarCharMax, in: sqltypes.NewNVarChar(""), want: ""},
 		{name: "varchar", typ: sqltypes.TVarChar(20), in: sqltypes.NewVarChar("ä€"), want: "ä€"},
 		{name: "sysname", typ: sqltypes.TSysName, in: sqltypes.NewSysName("ag1"), want: "ag1"},
 		{name: "xml", typ: sqltypes.TXML, in: sqltypes.NewText(sqltypes.TXML, "<a/>"), want: "<a/>"},
-		{name: "varbinary", typ: sqltypes.TVarBinary(8), in: sqltypes.NewBinary([]byte{0, 1, 255}), want: []byte{0, 1, 255}},
-		{name: "varbinary(max)", typ: sqltypes.TVarBinaryMax, in: sqltypes.NewBinary(bytes.Repeat([]byte{7}, 70000)), want: bytes.Repeat([]byte{7}, 70000)},
-		{name: "uniqueidentifier", typ: sqltypes.TGUID, in: sqltypes.NewGUID(guid), want: []byte{4, 3, 2, 1, 6, 5, 8, 7, 9, 10, 11, 12, 13, 14, 15, 16}},
-		{name: "date", typ: sqltypes.TDate, in: sqltypes.NewTime(sqltypes.TDate, at), want: time.Date(2026, 11, 29, 0, 0, 0, 0, time.UTC)},
-		{name: "datetime", typ: sqltypes.TDateTime, in: sqltypes.NewDateTime(at), want: time.Date(2026, 11, 29, 23, 5, 7, 123_000_000, time.UTC)},
+		{
+			name: "varbinary",
+			typ:  sqltypes.TVarBinary(8),
+			in:   sqltypes.NewBinary([]byte{0, 1, 255}),
+			want: []byte{0, 1, 255},
+		},
+		{
+			name: "varbinary(max)",
+			typ:  sqltypes.TVarBinaryMax,
+			in:   sqltypes.NewBinary(bytes.Repeat([]byte{7}, 70000)),
+			want: bytes.Repeat([]byte{7}, 70000),
+		},
+		{
+			name: "uniqueidentifier",
+			typ:  sqltypes.TGUID,
+			in:   sqltypes.NewGUID(guid),
+			want: []byte{4, 3, 2, 1, 6, 5, 8, 7, 9, 10, 11, 12, 13, 14, 15, 16},
+		},
+		{
+			name: "date",
+			typ:  sqltypes.TDate,
+			in:   sqltypes.NewTime(sqltypes.TDate, at),
+			want: time.Date(2026, 11, 29, 0, 0, 0, 0, time.UTC),
+		},
+		{
+			name: "datetime",
+			typ:  sqltypes.TDateTime,
+			in:   sqltypes.NewDateTime(at),
+			want: time.Date(2026, 11, 29, 23, 5, 7, 123_000_000, time.UTC),
+		},
 		{name: "datetime2", typ: sqltypes.TDateTime2, in: sqltypes.NewDateTime2(at), want: at},
-		{name: "smalldatetime", typ: sqltypes.TSmallDateTime, in: sqltypes.NewTime(sqltypes.TSmallDateTime, at), want: time.Date(2026, 11, 29, 23, 5, 0, 0, time.UTC)},
-		{name: "datetimeoffset", typ: sqltypes.TDateTimeOffset, in: sqltypes.NewTime(sqltypes.TDateTimeOffset, at.In(zone)), want: at.In(zone)},
-		{name: "variant of nvarchar", typ: sqltypes.TVariant, in: sqltypes.NewNVarChar("Developer Edition (64-bit)").AsVariant(), want: "Developer Edition (64-bit)"},
+		{
+			name: "smalldatetime",
+			typ:  sqltypes.TSmallDateTime,
+			in:   sqltypes.NewTime(sqltypes.TSmallDateTime, at),
+			want: time.Date(2026, 11, 29, 23, 5, 0, 0, time.UTC),
+		},
+		{
+			name: "datetimeoffset",
+			typ:  sqltypes.TDateTimeOffset,
+			in:   sqltypes.NewTime(sqltypes.TDateTimeOffset, at.In(zone)),
+			want: at.In(zone),
+		},
+		{
+			name: "variant of nvarchar",
+			typ:  sqltypes.TVariant,
+			in:   sqltypes.NewNVarChar("Developer Edition (64-bit)").AsVariant(),
+			want: "Developer Edition (64-bit)",
+		},
 		{name: "variant of int", typ: sqltypes.TVariant, in: sqltypes.NewInt(1).AsVariant(), want: int64(1)},
 		{name: "variant of datetime2", typ: sqltypes.TVariant, in: sqltypes.NewDateTime2(at).AsVariant(), want: at},
 		{name: "null variant", typ: sqltypes.TVariant, in: sqltypes.Null(sqltypes.TVariant), want: nil},
@@ -244,7 +308,9 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 	db := open(t, start(t, h, nil))
 	result, err := db.ExecContext(t.Context(), "SELECT @p1",
 		int64(-5), "text ä", []byte{1, 2}, true, 2.5, at, nil, strings.Repeat("x", 9000), driver.VarChar("v"),
-		driver.DateTime1(at), driver.UniqueIdentifier{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}, sql.Named("named", int32(4)))
+		driver.DateTime1(at), driver.UniqueIdentifier{
+			1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
+		}, sql.Named("named", int32(4)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -276,8 +342,20 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 	if diff := cmp.Diff(wantNames, names); diff != "" {
 		t.Errorf("names (-want +got):\n%s", diff)
 	}
-	want := []any{int64(-5), "text ä", []byte{1, 2}, int64(1), 2.5, "2026-01-02T03:04:05.678Z", nil, strings.Repeat("x", 9000), "v",
-		"2026-01-02T03:04:05.677Z", [16]byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}, int64(4)}
+	want := []any{
+		int64(-5),
+		"text ä",
+		[]byte{1, 2},
+		int64(1),
+		2.5,
+		"2026-01-02T03:04:05.678Z",
+		nil,
+		strings.Repeat("x", 9000),
+		"v",
+		"2026-01-02T03:04:05.677Z",
+		[16]byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},
+		int64(4),
+	}
 	if diff := cmp.Diff(want, values); diff != "" {
 		t.Errorf("values (-want +got):\n%s", diff)
 	}
@@ -295,13 +373,19 @@ func TestRPC_ProcedureReturnsStatusAndOutput(t *testing.T) {
 			}
 			_ = out.Done(tds.Done{})
 			_ = out.ReturnStatus(3)
-			_ = out.ReturnValue(tds.Param{Name: "@out", Type: sqltypes.TNVarChar(20), Value: sqltypes.NewNVarChar("hello")})
+			_ = out.ReturnValue(tds.Param{
+				Name:  "@out",
+				Type:  sqltypes.TNVarChar(20),
+				Value: sqltypes.NewNVarChar("hello"),
+			})
 		},
 	}}
 	db := open(t, start(t, h, nil))
 	var out string
 	var status driver.ReturnStatus
-	_, err := db.ExecContext(t.Context(), "sp_thing", sql.Named("in", 1), sql.Named("out", sql.Out{Dest: &out}), &status)
+	_, err := db.ExecContext(
+		t.Context(), "sp_thing", sql.Named("in", 1), sql.Named("out", sql.Out{Dest: &out}), &status,
+	)
 	if err != nil || out != "hello" || status != 3 {
 		t.Fatalf("out = %q, status = %d, %v", out, status, err)
 	}
@@ -321,7 +405,13 @@ func TestMessages_ErrorsInfosAndLaterResults(t *testing.T) {
 			_ = out.Done(tds.Done{})
 		},
 		"BREAK": func(_ context.Context, _ tds.Request, out *tds.Response) {
-			_ = out.Message(tds.Message{Number: 596, Class: 21, State: 1, Line: 1, Text: "session is in the kill state"})
+			_ = out.Message(tds.Message{
+				Number: 596,
+				Class:  21,
+				State:  1,
+				Line:   1,
+				Text:   "session is in the kill state",
+			})
 		},
 	}}
 	db := open(t, start(t, h, nil))
@@ -367,7 +457,13 @@ func TestTransactions_DescriptorFollowsTheSession(t *testing.T) {
 	for _, r := range h.requests {
 		sqls = append(sqls, r.SQL)
 	}
-	want := []string{"SET TRANSACTION ISOLATION LEVEL SNAPSHOT; BEGIN TRANSACTION", "SELECT DB", "COMMIT TRANSACTION", "BEGIN TRANSACTION", "ROLLBACK TRANSACTION"}
+	want := []string{
+		"SET TRANSACTION ISOLATION LEVEL SNAPSHOT; BEGIN TRANSACTION",
+		"SELECT DB",
+		"COMMIT TRANSACTION",
+		"BEGIN TRANSACTION",
+		"ROLLBACK TRANSACTION",
+	}
 	if diff := cmp.Diff(want, sqls); diff != "" {
 		t.Errorf("statements (-want +got):\n%s", diff)
 	}

@@ -98,7 +98,8 @@ func rawValue(t sqltypes.Type, v sqltypes.Value) []byte {
 		return v.Bytes()
 	case sqltypes.UniqueIdentifier:
 		return wireGUID(v.GUID())
-	case sqltypes.Date, sqltypes.Time, sqltypes.SmallDateTime, sqltypes.DateTime, sqltypes.DateTime2, sqltypes.DateTimeOffset:
+	case sqltypes.Date, sqltypes.Time, sqltypes.SmallDateTime, sqltypes.DateTime, sqltypes.DateTime2,
+		sqltypes.DateTimeOffset:
 		return rawTemporal(t, v)
 	default:
 		return binary.LittleEndian.AppendUint32(nil, uint32(v.Int64()))

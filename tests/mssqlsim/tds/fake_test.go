@@ -76,7 +76,8 @@ func (h *fakeHandler) Login(_ context.Context, c *tds.Conn, l tds.Login) (tds.Se
 		db = "master"
 	}
 	result := tds.LoginResult{
-		Database: db, Language: "us_english",
+		Database: db,
+		Language: "us_english",
 		Messages: []tds.Message{{Number: 5701, Class: 0, State: 2, Text: "Changed database context to '" + db + "'."}},
 	}
 	if l.ReadOnlyIntent {
@@ -122,7 +123,13 @@ func (s *fakeSession) Execute(ctx context.Context, r tds.Request, out *tds.Respo
 		_ = out.Row([]sqltypes.Value{sqltypes.NewSysName(s.state.Database)})
 		_ = out.Done(tds.Done{Count: 1, Counted: true})
 	default:
-		_ = out.Message(tds.Message{Number: 102, Class: 15, State: 1, Line: 1, Text: "Incorrect syntax near '" + r.SQL + "'."})
+		_ = out.Message(tds.Message{
+			Number: 102,
+			Class:  15,
+			State:  1,
+			Line:   1,
+			Text:   "Incorrect syntax near '" + r.SQL + "'.",
+		})
 		_ = out.Done(tds.Done{})
 	}
 }

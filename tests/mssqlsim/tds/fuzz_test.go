@@ -99,7 +99,9 @@ func FuzzTemporal(f *testing.F) {
 		}
 		for _, typ := range []sqltypes.Type{
 			sqltypes.TDate, sqltypes.TDateTime,
-			{ID: sqltypes.Time, Scale: scale % 8}, {ID: sqltypes.DateTime2, Scale: scale % 8}, {ID: sqltypes.DateTimeOffset, Scale: scale % 8},
+			{ID: sqltypes.Time, Scale: scale % 8},
+			{ID: sqltypes.DateTime2, Scale: scale % 8},
+			{ID: sqltypes.DateTimeOffset, Scale: scale % 8},
 		} {
 			v := sqltypes.NewTime(typ, at.In(time.FixedZone("", int(offset)*60)))
 			b, err := appendValue(appendTypeInfo(nil, typ), typ, v)
@@ -117,7 +119,9 @@ func FuzzTemporal(f *testing.F) {
 
 // FuzzDecodeUCS2 compares with the standard library, also for halves of surrogate pairs and an odd last byte.
 func FuzzDecodeUCS2(f *testing.F) {
-	for _, seed := range []string{"", "a", "a\x00\xe4\x00b", "\x3d\xd8\x00\xde", "\x3d\xd8", "\x00\xde\x3d\xd8\x3d\xd8\x00\xde", "\x3d\xd8a\x00"} {
+	for _, seed := range []string{
+		"", "a", "a\x00\xe4\x00b", "\x3d\xd8\x00\xde", "\x3d\xd8", "\x00\xde\x3d\xd8\x3d\xd8\x00\xde", "\x3d\xd8a\x00",
+	} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -84,7 +84,8 @@ func parseLogin7(b []byte) (Login, error) {
 	if err != nil {
 		return Login{}, err
 	}
-	if offset, size := int(binary.LittleEndian.Uint16(b[78:])), int(binary.LittleEndian.Uint16(b[80:])); l.Integrated && size > 0 {
+	if offset, size := int(binary.LittleEndian.Uint16(b[78:])), int(binary.LittleEndian.Uint16(b[80:])); l.Integrated &&
+		size > 0 {
 		if offset+size > len(b) {
 			return Login{}, fmt.Errorf("parse LOGIN7: the SSPI token lies outside the message")
 		}

@@ -64,7 +64,8 @@ func readMessage(r io.Reader, limit int) (message, error) {
 		}
 		size := int(binary.BigEndian.Uint16(header[2:]))
 		if size < headerSize || size > maxWirePacket {
-			return m, fmt.Errorf("read packet header: length %d is not between %d and %d", size, headerSize, maxWirePacket)
+			return m, fmt.Errorf("read packet header: length %d is not between %d and %d",
+				size, headerSize, maxWirePacket)
 		}
 		if first {
 			m.kind = header[0]

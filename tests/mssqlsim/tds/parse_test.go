@@ -88,7 +88,8 @@ func TestReadMessage(t *testing.T) {
 	})
 	t.Run("reports a message cut short", func(t *testing.T) {
 		t.Parallel()
-		if _, err := readMessage(bytes.NewReader(whole[:len(whole)-1]), 1<<20); err == nil || (errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF)) {
+		if _, err := readMessage(bytes.NewReader(whole[:len(whole)-1]), 1<<20); err == nil ||
+			(errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF)) {
 			t.Errorf("error = %v", err)
 		}
 	})
@@ -136,9 +137,21 @@ func TestParseTransaction(t *testing.T) {
 		want string
 	}{
 		{name: "begin at the default level", in: []byte{5, 0, 0, 0}, want: "BEGIN TRANSACTION"},
-		{name: "begin serializable", in: []byte{5, 0, 4, 0}, want: "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; BEGIN TRANSACTION"},
-		{name: "commit and begin anew", in: []byte{7, 0, 0, 1, 2, 0}, want: "COMMIT TRANSACTION; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN TRANSACTION"},
-		{name: "save with a name that needs quoting", in: append([]byte{9, 0, 6}, name...), want: "SAVE TRANSACTION [a]]b]"},
+		{
+			name: "begin serializable",
+			in:   []byte{5, 0, 4, 0},
+			want: "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; BEGIN TRANSACTION",
+		},
+		{
+			name: "commit and begin anew",
+			in:   []byte{7, 0, 0, 1, 2, 0},
+			want: "COMMIT TRANSACTION; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN TRANSACTION",
+		},
+		{
+			name: "save with a name that needs quoting",
+			in:   append([]byte{9, 0, 6}, name...),
+			want: "SAVE TRANSACTION [a]]b]",
+		},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -169,12 +182,32 @@ func TestParseRPC_ValuesOfOtherClients(t *testing.T) {
 	}{
 		{name: "fixed int", in: []byte{tInt4, 5, 0, 0, 0}, want: sqltypes.NewInt(5)},
 		{name: "fixed bit", in: []byte{tBit, 1}, want: sqltypes.NewBit(true)},
-		{name: "decimal", in: []byte{tDecimalN, 5, 9, 2, 5, 0, 0xD2, 4, 0, 0}, want: mustDecimal(sqltypes.Type{ID: sqltypes.Decimal, Prec: 9, Scale: 2}, -1234)},
-		{name: "money", in: []byte{tMoneyN, 8, 8, 0, 0, 0, 0, 0x10, 0x27, 0, 0}, want: mustDecimal(sqltypes.TNumeric(19, 4), 10000)},
-		{name: "text", in: append([]byte{tText, 3, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0}, "a\x80b"...), want: sqltypes.NewText(sqltypes.TVarCharMax, "a€b")},
-		{name: "chunked text of unknown length", in: append(append([]byte{tNVarChar, 0xFF, 0xFF, 0, 0, 0, 0, 0},
-			0xFE, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF), 2, 0, 0, 0, 'a', 0, 2, 0, 0, 0, 'b', 0, 0, 0, 0, 0), want: sqltypes.NewText(sqltypes.TNVarCharMax, "ab")},
-		{name: "variant", in: []byte{tVariant, 0x49, 0x1F, 0, 0, 6, 0, 0, 0, tInt4, 0, 7, 0, 0, 0}, want: sqltypes.NewInt(7).AsVariant()},
+		{
+			name: "decimal",
+			in:   []byte{tDecimalN, 5, 9, 2, 5, 0, 0xD2, 4, 0, 0},
+			want: mustDecimal(sqltypes.Type{ID: sqltypes.Decimal, Prec: 9, Scale: 2}, -1234),
+		},
+		{
+			name: "money",
+			in:   []byte{tMoneyN, 8, 8, 0, 0, 0, 0, 0x10, 0x27, 0, 0},
+			want: mustDecimal(sqltypes.TNumeric(19, 4), 10000),
+		},
+		{
+			name: "text",
+			in:   append([]byte{tText, 3, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0}, "a\x80b"...),
+			want: sqltypes.NewText(sqltypes.TVarCharMax, "a€b"),
+		},
+		{
+			name: "chunked text of unknown length",
+			in: append(append([]byte{tNVarChar, 0xFF, 0xFF, 0, 0, 0, 0, 0},
+				0xFE, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF), 2, 0, 0, 0, 'a', 0, 2, 0, 0, 0, 'b', 0, 0, 0, 0, 0),
+			want: sqltypes.NewText(sqltypes.TNVarCharMax, "ab"),
+		},
+		{
+			name: "variant",
+			in:   []byte{tVariant, 0x49, 0x1F, 0, 0, 6, 0, 0, 0, tInt4, 0, 7, 0, 0, 0},
+			want: sqltypes.NewInt(7).AsVariant(),
+		},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

@@ -65,16 +65,28 @@ func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 		handle := args.integer("handle")
 		s, ok := c.prepared.statements[handle]
 		if args.bad == "" && !ok {
-			_ = r.Message(Message{Number: 8179, Class: 16, State: 4, Line: 1, Proc: "sp_execute",
-				Text: fmt.Sprintf("Could not find prepared statement with handle %d.", handle)})
+			_ = r.Message(Message{
+				Number: 8179,
+				Class:  16,
+				State:  4,
+				Line:   1,
+				Proc:   "sp_execute",
+				Text:   fmt.Sprintf("Could not find prepared statement with handle %d.", handle),
+			})
 			return
 		}
 		c.statement(ctx, r, &args, name, s)
 	case "sp_unprepare":
 		handle := args.integer("handle")
 		if _, ok := c.prepared.statements[handle]; args.bad == "" && !ok {
-			_ = r.Message(Message{Number: 8179, Class: 16, State: 4, Line: 1, Proc: "sp_unprepare",
-				Text: fmt.Sprintf("Could not find prepared statement with handle %d.", handle)})
+			_ = r.Message(Message{
+				Number: 8179,
+				Class:  16,
+				State:  4,
+				Line:   1,
+				Proc:   "sp_unprepare",
+				Text:   fmt.Sprintf("Could not find prepared statement with handle %d.", handle),
+			})
 			return
 		}
 		delete(c.prepared.statements, handle)
@@ -94,8 +106,14 @@ func (c *Conn) prepare(r *Response, args *arguments, s statement) bool {
 	}
 	handle, ok := c.prepared.add(s)
 	if !ok {
-		_ = r.Message(Message{Number: 701, Class: 17, State: 123, Line: 1, Proc: "sp_prepare",
-			Text: "There is insufficient system memory in resource pool 'internal' to run this query."})
+		_ = r.Message(Message{
+			Number: 701,
+			Class:  17,
+			State:  123,
+			Line:   1,
+			Proc:   "sp_prepare",
+			Text:   "There is insufficient system memory in resource pool 'internal' to run this query.",
+		})
 		return false
 	}
 	_ = r.ReturnValue(Param{Name: args.handleName, Type: sqltypes.TInt, Value: sqltypes.NewInt(handle)})
@@ -171,8 +189,14 @@ func (a *arguments) report(r *Response, proc string) bool {
 	if a.bad == "" {
 		return false
 	}
-	_ = r.Message(Message{Number: 214, Class: 16, State: 2, Line: 1, Proc: proc,
-		Text: fmt.Sprintf("Procedure expects parameter '@%s' of type 'ntext/nchar/nvarchar'.", a.bad)})
+	_ = r.Message(Message{
+		Number: 214,
+		Class:  16,
+		State:  2,
+		Line:   1,
+		Proc:   proc,
+		Text:   fmt.Sprintf("Procedure expects parameter '@%s' of type 'ntext/nchar/nvarchar'.", a.bad),
+	})
 	return true
 }
 

@@ -140,7 +140,11 @@ const (
 )
 
 var isolationLevels = map[byte]string{
-	1: "READ UNCOMMITTED", 2: "READ COMMITTED", 3: "REPEATABLE READ", 4: "SERIALIZABLE", 5: "SNAPSHOT",
+	1: "READ UNCOMMITTED",
+	2: "READ COMMITTED",
+	3: "REPEATABLE READ",
+	4: "SERIALIZABLE",
+	5: "SNAPSHOT",
 }
 
 // parseTransaction turns a transaction manager request, without its ALL_HEADERS, into

@@ -90,7 +90,8 @@ func (r *Response) Row(values []sqltypes.Value) error {
 		return r.err
 	}
 	if len(values) != len(r.columns) {
-		r.err = errors.New("tds: a row of " + strconv.Itoa(len(values)) + " values in a result of " + strconv.Itoa(len(r.columns)) + " columns")
+		r.err = errors.New("tds: a row of " + strconv.Itoa(len(values)) + " values in a result of " +
+			strconv.Itoa(len(r.columns)) + " columns")
 		return r.err
 	}
 	r.buf = append(r.buf, tokRow)

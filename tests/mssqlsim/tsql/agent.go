@@ -99,7 +99,8 @@ func (r *jobRunner) step(n int) (failed, canceled bool) {
 func (r *jobRunner) attempt(n int, h *engine.JobHistory) {
 	s := &r.job.Steps[n-1]
 	if !strings.EqualFold(s.Subsystem, "TSQL") {
-		h.Message = fmt.Sprintf("The step did not run: the subsystem %s is not there on Linux.  The step failed.", s.Subsystem)
+		h.Message = fmt.Sprintf("The step did not run: the subsystem %s is not there on Linux.  The step failed.",
+			s.Subsystem)
 		return
 	}
 	login := engine.LoginRequest{AppName: "SQLAgent - TSQL JobStep"}
@@ -120,7 +121,8 @@ func (r *jobRunner) attempt(n int, h *engine.JobHistory) {
 	}
 	for _, m := range out.Messages {
 		if m.Class > 10 {
-			h.Number, h.Severity, h.Message = m.Number, int32(m.Class), fmt.Sprintf("%s (Error %d).  The step failed.", m.Text, m.Number)
+			h.Number, h.Severity, h.Message = m.Number, int32(m.Class), fmt.Sprintf("%s (Error %d).  The step failed.",
+				m.Text, m.Number)
 			return
 		}
 	}

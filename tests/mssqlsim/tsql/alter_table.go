@@ -94,7 +94,8 @@ func (ex *exec) alter(o parse.ObjName, fn alteration) error {
 }
 
 func errAlter(o parse.ObjName) error {
-	return errs.New(4902, 16, 1, "Cannot find the object \"%s\" because it does not exist or you do not have permissions.", o.String())
+	return errs.New(4902, 16, 1,
+		"Cannot find the object \"%s\" because it does not exist or you do not have permissions.", o.String())
 }
 
 func copyTable(t *engine.Table) *engine.Table {
@@ -115,7 +116,8 @@ func (ex *exec) alterTable(s *parse.AlterTableStmt) error {
 			for _, d := range s.Cols {
 				at := findColumn(t, d.Name)
 				if at < 0 {
-					return nil, errs.New(1752, 16, 0, "Column '%s' in table '%s' is invalid for creating a default constraint.", d.Name, t.Name)
+					return nil, errs.New(1752, 16, 0,
+						"Column '%s' in table '%s' is invalid for creating a default constraint.", d.Name, t.Name)
 				}
 				if t.Columns[at].Default != "" {
 					return nil, errs.New(1781, 16, 1, "Column already has a DEFAULT bound to it.")
@@ -135,7 +137,11 @@ func (ex *exec) alterTable(s *parse.AlterTableStmt) error {
 	})
 }
 
-func (ex *exec) addColumns(t *engine.Table, s *parse.AlterTableStmt, rows rowReader) (func(engine.Row) engine.Row, error) {
+func (ex *exec) addColumns(
+	t *engine.Table,
+	s *parse.AlterTableStmt,
+	rows rowReader,
+) (func(engine.Row) engine.Row, error) {
 	var fill []value
 	for i := range s.Cols {
 		d := &s.Cols[i]
@@ -144,12 +150,16 @@ func (ex *exec) addColumns(t *engine.Table, s *parse.AlterTableStmt, rows rowRea
 			return nil, err
 		}
 		if findColumn(t, c.Name) >= 0 {
-			return nil, errs.New(2705, 16, 4, "Column names in each table must be unique. Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
+			return nil, errs.New(2705, 16, 4,
+				"Column names in each table must be unique. "+
+					"Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
 		}
 		v := sqltypes.Null(c.Type)
 		switch {
 		case c.Identity:
-			return nil, errs.New(2744, 16, 2, "Multiple identity columns specified for table '%s'. Only one identity column per table is allowed.", t.Name)
+			return nil, errs.New(2744, 16, 2,
+				"Multiple identity columns specified for table '%s'. Only one identity column per table is allowed.",
+				t.Name)
 		case !c.Nullable && c.Default == "":
 			if l, err := rows(); err != nil || len(l) == 0 {
 				if err != nil {
@@ -157,7 +167,12 @@ func (ex *exec) addColumns(t *engine.Table, s *parse.AlterTableStmt, rows rowRea
 				}
 				break
 			}
-			return nil, errs.New(4901, 16, 1, "ALTER TABLE only allows columns to be added that can contain nulls, or have a DEFAULT definition specified, or the column being added is an identity or timestamp column, or alternatively if none of the previous conditions are satisfied the table must be empty to allow addition of this column. Column '%s' cannot be added to non-empty table '%s' because it does not satisfy these conditions.", c.Name, t.Name)
+			return nil, errs.New(4901, 16, 1,
+				"ALTER TABLE only allows columns to be added that can contain nulls, or have a DEFAULT definition "+
+					"specified, or the column being added is an identity or timestamp column, "+
+					"or alternatively if none of the previous conditions are satisfied the table must be empty to "+
+					"allow addition of this column. Column '%s' cannot be added to non-empty table '%s' because it "+
+					"does not satisfy these conditions.", c.Name, t.Name)
 		case !c.Nullable:
 			if v, err = ex.defaultOf(&c); err == nil {
 				v, err = sqltypes.Assign(v, c.Type)
@@ -228,7 +243,8 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 			if s.IfExists {
 				continue
 			}
-			return nil, errs.New(4924, 16, 1, "ALTER TABLE DROP COLUMN failed because column '%s' does not exist in table '%s'.", n, t.Name)
+			return nil, errs.New(4924, 16, 1,
+				"ALTER TABLE DROP COLUMN failed because column '%s' does not exist in table '%s'.", n, t.Name)
 		}
 		for _, k := range t.Keys {
 			for _, c := range k.Columns {
@@ -238,7 +254,8 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 			}
 		}
 		if t.Columns[at].Default != "" {
-			return nil, errs.New(5074, 16, 1, "The object '%s' is dependent on column '%s'.", t.Columns[at].DefaultName, n)
+			return nil, errs.New(5074, 16, 1, "The object '%s' is dependent on column '%s'.",
+				t.Columns[at].DefaultName, n)
 		}
 		for _, fk := range t.Foreign {
 			if slices.Contains(fk.Columns, at) {
@@ -248,7 +265,9 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 		gone[at] = true
 	}
 	if len(gone) >= len(t.Columns) {
-		return nil, errs.New(4923, 16, 1, "ALTER TABLE DROP COLUMN failed because '%s' is the only data column in table '%s'. A table must have at least one data column.", s.Names[0], t.Name)
+		return nil, errs.New(4923, 16, 1,
+			"ALTER TABLE DROP COLUMN failed because '%s' is the only data column in table '%s'. "+
+				"A table must have at least one data column.", s.Names[0], t.Name)
 	}
 	var keep []int
 	moved := make([]int, len(t.Columns))
@@ -321,7 +340,8 @@ names:
 func alterColumn(t *engine.Table, d *parse.ColumnDef, rows rowReader) (func(engine.Row) engine.Row, error) {
 	at := findColumn(t, d.Name)
 	if at < 0 {
-		return nil, errs.New(4924, 16, 1, "ALTER TABLE ALTER COLUMN failed because column '%s' does not exist in table '%s'.", d.Name, t.Name)
+		return nil, errs.New(4924, 16, 1,
+			"ALTER TABLE ALTER COLUMN failed because column '%s' does not exist in table '%s'.", d.Name, t.Name)
 	}
 	c := &t.Columns[at]
 	c.Type = d.Typ

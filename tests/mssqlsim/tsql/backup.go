@@ -99,7 +99,8 @@ func terminated(command string, err error) *errs.Error {
 // outsideTransaction is 3021.
 func (ex *exec) outsideTransaction(command string) error {
 	if ex.s.tranCount > 0 {
-		return terminated(command, errs.New(3021, 16, 0, "Cannot perform a backup or restore operation within a transaction."))
+		return terminated(command,
+			errs.New(3021, 16, 0, "Cannot perform a backup or restore operation within a transaction."))
 	}
 	return nil
 }
@@ -111,7 +112,11 @@ func (ex *exec) backup(s *parse.BackupStmt) error {
 	for _, x := range []struct {
 		to   *string
 		from parse.Expr
-	}{{to: &spec.Database, from: s.NameVar}, {to: &spec.Name, from: s.Name}, {to: &spec.Description, from: s.Description}} {
+	}{
+		{to: &spec.Database, from: s.NameVar},
+		{to: &spec.Name, from: s.Name},
+		{to: &spec.Description, from: s.Description},
+	} {
 		if err == nil && x.from != nil {
 			*x.to, err = ex.text(x.from)
 		}
@@ -219,7 +224,8 @@ func (ex *exec) spDeleteBackupHistory(args []param.Arg) error {
 		return err
 	}
 	if a[0].Default {
-		return errs.New(201, 16, 4, "Procedure or function 'sp_delete_backuphistory' expects parameter '@oldest_date', which was not supplied.")
+		return errs.New(201, 16, 4,
+			"Procedure or function 'sp_delete_backuphistory' expects parameter '@oldest_date', which was not supplied.")
 	}
 	before, err := param.Convert(a[0].Value, sqltypes.TDateTime)
 	if err != nil || before.IsNull() {

@@ -63,7 +63,9 @@ func shop(t *testing.T, change func(*engine.Config)) (*vcluster, *vnode) {
 	c := newVCluster()
 	a := c.add("a", change)
 	a.sql(t, "CREATE DATABASE shop")
-	a.sql(t, "CREATE TABLE shop.dbo.t (v int); INSERT shop.dbo.t VALUES (1); BACKUP DATABASE shop TO DISK = '/full' WITH CHECKSUM")
+	a.sql(t,
+		"CREATE TABLE shop.dbo.t (v int); INSERT shop.dbo.t VALUES (1); "+
+			"BACKUP DATABASE shop TO DISK = '/full' WITH CHECKSUM")
 	return c, a
 }
 
@@ -77,8 +79,12 @@ func TestBackup_BadFilesGiveTheirErrors(t *testing.T) {
 		content         []byte
 		verify, restore int32
 	}{
-		"empty": {content: []byte{}, verify: 3254, restore: 3254}, "foreign": {content: []byte(strings.Repeat("text", 99)), verify: 3241, restore: 3241}, "headless": {content: whole[:200], verify: 3241, restore: 3241},
-		"short": {content: whole[:len(whole)-500], verify: 3203, restore: 3203}, "endless": {content: whole[:len(whole)-1], verify: 3203, restore: 3203}, "flipped": {content: flipped, verify: 3189, restore: 3183},
+		"empty":    {content: []byte{}, verify: 3254, restore: 3254},
+		"foreign":  {content: []byte(strings.Repeat("text", 99)), verify: 3241, restore: 3241},
+		"headless": {content: whole[:200], verify: 3241, restore: 3241},
+		"short":    {content: whole[:len(whole)-500], verify: 3203, restore: 3203},
+		"endless":  {content: whole[:len(whole)-1], verify: 3203, restore: 3203},
+		"flipped":  {content: flipped, verify: 3189, restore: 3183},
 	} {
 		c.files["/"+name] = x.content
 		a.says(t, x.verify, "RESTORE VERIFYONLY FROM DISK = '/"+name+"'")
@@ -107,7 +113,8 @@ func TestBackup_MediaSets(t *testing.T) {
 		headers := a.sql(t, "BACKUP LOG shop TO DISK = '/full'; RESTORE HEADERONLY FROM DISK = '/full'").Sets[0]
 		files := a.sql(t, "RESTORE FILELISTONLY FROM DISK = '/full'").Sets[0]
 		if len(headers.Columns) != width || len(headers.Rows) != 2 || len(files.Columns) != 22 {
-			t.Errorf("%d: %d sets with %d columns; files have %d", major, len(headers.Rows), len(headers.Columns), len(files.Columns))
+			t.Errorf("%d: %d sets with %d columns; files have %d",
+				major, len(headers.Rows), len(headers.Columns), len(files.Columns))
 		}
 	}
 	c, a := shop(t, nil)
@@ -117,12 +124,18 @@ func TestBackup_MediaSets(t *testing.T) {
 	a.says(t, 3132, "RESTORE VERIFYONLY FROM DISK = '/1'")
 	a.says(t, 1834, "RESTORE DATABASE copy FROM DISK = '/full'")
 	a.is(t, "RESTORE DATABASE copy FROM DISK = '/2', DISK = '/1' WITH "+moveToCopy+"; SELECT v FROM copy.dbo.t", "1")
-	a.sql(t, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE k WITH SUBJECT = 'k'; BACKUP DATABASE shop TO DISK = '/secret' WITH FORMAT, ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = k)")
+	a.sql(t,
+		"CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE k WITH SUBJECT = 'k'; "+
+			"BACKUP DATABASE shop TO DISK = '/secret' WITH FORMAT, ENCRYPTION (ALGORITHM = AES_256, "+
+			"SERVER CERTIFICATE = k)")
 	b := c.add("b", func(c *engine.Config) { c.Edition = "Express Edition (64-bit)" })
 	b.says(t, 33111, "RESTORE DATABASE shop FROM DISK = '/secret'")
 	b.says(t, 33111, "RESTORE HEADERONLY FROM DISK = '/secret'")
-	b.sql(t, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE k FROM BINARY = "+a.ask(t, "SELECT CERTENCODED(CERT_ID('k'))")+
-		" WITH PRIVATE KEY (BINARY = "+a.ask(t, "SELECT CERTPRIVATEKEY(CERT_ID('k'), 'Pvk-Passw0rd')")+", DECRYPTION BY PASSWORD = 'Pvk-Passw0rd'); RESTORE DATABASE shop FROM DISK = '/secret'")
+	b.sql(t,
+		"CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE k FROM BINARY = "+
+			a.ask(t, "SELECT CERTENCODED(CERT_ID('k'))")+
+			" WITH PRIVATE KEY (BINARY = "+a.ask(t, "SELECT CERTPRIVATEKEY(CERT_ID('k'), 'Pvk-Passw0rd')")+
+			", DECRYPTION BY PASSWORD = 'Pvk-Passw0rd'); RESTORE DATABASE shop FROM DISK = '/secret'")
 	b.says(t, 1844, "BACKUP DATABASE shop TO DISK = '/x' WITH COMPRESSION")
 	b.is(t, "SELECT COUNT(*) FROM msdb.dbo.backupset", "0")
 }
@@ -130,15 +143,23 @@ func TestBackup_MediaSets(t *testing.T) {
 func TestRestore_StopsInTheWritersLocalTime(t *testing.T) {
 	t.Parallel()
 	c, a := shop(t, func(c *engine.Config) { c.TimeZone = time.FixedZone("east", 9*3600) })
-	a.sql(t, "WAITFOR DELAY '00:01:00'; INSERT shop.dbo.t VALUES (2); BACKUP DATABASE shop TO DISK = '/diff' WITH DIFFERENTIAL")
-	a.sql(t, "WAITFOR DELAY '00:01:00'; INSERT shop.dbo.t VALUES (3); WAITFOR DELAY '00:01:00.5'; INSERT shop.dbo.t VALUES (4); BACKUP LOG shop TO DISK = '/log'")
-	a.is(t, "SELECT time_zone, backup_finish_date, last_valid_restore_time FROM msdb.dbo.backupset WHERE type = 'L'", "36|2026-01-01 09:03:00.000|2026-01-01 09:03:00.500")
+	a.sql(t,
+		"WAITFOR DELAY '00:01:00'; INSERT shop.dbo.t VALUES (2); BACKUP DATABASE shop TO DISK = '/diff' "+
+			"WITH DIFFERENTIAL")
+	a.sql(t,
+		"WAITFOR DELAY '00:01:00'; INSERT shop.dbo.t VALUES (3); WAITFOR DELAY '00:01:00.5'; "+
+			"INSERT shop.dbo.t VALUES (4); BACKUP LOG shop TO DISK = '/log'")
+	a.is(t, "SELECT time_zone, backup_finish_date, last_valid_restore_time FROM msdb.dbo.backupset WHERE type = 'L'",
+		"36|2026-01-01 09:03:00.000|2026-01-01 09:03:00.500")
 	b := c.add("b", nil)
-	b.sql(t, "RESTORE DATABASE shop FROM DISK = '/full' WITH NORECOVERY; RESTORE DATABASE shop FROM DISK = '/diff' WITH NORECOVERY")
+	b.sql(t,
+		"RESTORE DATABASE shop FROM DISK = '/full' WITH NORECOVERY; RESTORE DATABASE shop FROM DISK = '/diff' "+
+			"WITH NORECOVERY")
 	b.says(t, 4335, "RESTORE LOG shop FROM DISK = '/log' WITH STOPAT = '2026-01-01T09:00:30'")
 	b.kill()
 	b.start()
-	b.is(t, "RESTORE LOG shop FROM DISK = '/log' WITH STOPAT = '2026-01-01T09:02:30'; SELECT v FROM shop.dbo.t", "1;2;3")
+	b.is(t, "RESTORE LOG shop FROM DISK = '/log' WITH STOPAT = '2026-01-01T09:02:30'; SELECT v FROM shop.dbo.t",
+		"1;2;3")
 	b.is(t, "SELECT restore_type, recovery FROM msdb.dbo.restorehistory", "D|0;I|0;L|1")
 	a.is(t, "EXEC msdb.dbo.sp_delete_backuphistory '2026-01-01T09:02:00'; SELECT type FROM msdb.dbo.backupset", "L")
 	a.kill()
@@ -154,7 +175,9 @@ func TestBackup_OnASlowDevice(t *testing.T) {
 	a.sql(t, "EXEC mssqlsim.fault @kind = 'slowbackup', @rate = '83886'") // 100 s for the database
 	full := a.begin(a.sa(t), tsql.Request{SQL: "BACKUP DATABASE shop TO DISK = '/slow' WITH STATS = 25"})
 	c.wait(50500 * time.Millisecond)
-	a.is(t, "SELECT ROUND(percent_complete, -1), DB_NAME(database_id) FROM sys.dm_exec_requests WHERE command = 'BACKUP DATABASE'", "50|shop")
+	a.is(t,
+		"SELECT ROUND(percent_complete, -1), DB_NAME(database_id) FROM sys.dm_exec_requests WHERE command = "+
+			"'BACKUP DATABASE'", "50|shop")
 	a.says(t, 3023, "BACKUP DATABASE shop TO DISK = '/second' WITH DIFFERENTIAL")
 	a.says(t, 3702, "DROP DATABASE shop")
 	a.is(t, "INSERT shop.dbo.t VALUES (2); BACKUP LOG shop TO DISK = '/log'; "+unsaved, "1")
@@ -165,7 +188,8 @@ func TestBackup_OnASlowDevice(t *testing.T) {
 	a.is(t, "BACKUP LOG shop TO DISK = '/log'; "+unsaved, "0")
 	a.is(t, "RESTORE DATABASE copy FROM DISK = '/slow' WITH "+moveToCopy+"; SELECT v FROM copy.dbo.t", "1;2")
 
-	const facts = "SELECT (SELECT COUNT(*) FROM msdb.dbo.backupset), last_log_backup_lsn FROM sys.database_recovery_status WHERE database_id = DB_ID('shop')"
+	const facts = "SELECT (SELECT COUNT(*) FROM msdb.dbo.backupset), last_log_backup_lsn FROM " +
+		"sys.database_recovery_status WHERE database_id = DB_ID('shop')"
 	before := a.ask(t, "INSERT shop.dbo.t VALUES (3); "+facts)
 	log := a.begin(a.sa(t), tsql.Request{SQL: "BACKUP LOG shop TO DISK = '/log'"})
 	c.wait(100 * time.Millisecond)
@@ -182,11 +206,20 @@ func TestBackup_OnASlowDevice(t *testing.T) {
 func TestBackup_Damage(t *testing.T) {
 	t.Parallel()
 	_, a := shop(t, nil)
-	a.says(t, 3043, "EXEC mssqlsim.fault @kind = 'damage', @database = 'shop'; BACKUP DATABASE shop TO DISK = '/x' WITH CHECKSUM")
-	a.says(t, 3183, "BACKUP DATABASE shop TO DISK = '/x' WITH FORMAT, CHECKSUM, CONTINUE_AFTER_ERROR; RESTORE DATABASE copy FROM DISK = '/x' WITH "+moveToCopy)
-	a.says(t, 8928, "BACKUP DATABASE shop TO DISK = '/x' WITH FORMAT; RESTORE DATABASE copy FROM DISK = '/x' WITH "+moveToCopy+"; DBCC CHECKDB (copy) WITH NO_INFOMSGS")
-	a.says(t, 926, "INSERT shop.dbo.t VALUES (2); EXEC mssqlsim.fault @kind = 'suspect', @database = 'shop'; BACKUP LOG shop TO DISK = '/tail'")
-	a.sql(t, "BACKUP LOG shop TO DISK = '/tail' WITH NO_TRUNCATE, CONTINUE_AFTER_ERROR; RESTORE DATABASE shop FROM DISK = '/full' WITH REPLACE, NORECOVERY")
+	a.says(t, 3043,
+		"EXEC mssqlsim.fault @kind = 'damage', @database = 'shop'; BACKUP DATABASE shop TO DISK = '/x' WITH CHECKSUM")
+	a.says(t, 3183,
+		"BACKUP DATABASE shop TO DISK = '/x' WITH FORMAT, CHECKSUM, CONTINUE_AFTER_ERROR; "+
+			"RESTORE DATABASE copy FROM DISK = '/x' WITH "+moveToCopy)
+	a.says(t, 8928,
+		"BACKUP DATABASE shop TO DISK = '/x' WITH FORMAT; RESTORE DATABASE copy FROM DISK = '/x' WITH "+moveToCopy+
+			"; DBCC CHECKDB (copy) WITH NO_INFOMSGS")
+	a.says(t, 926,
+		"INSERT shop.dbo.t VALUES (2); EXEC mssqlsim.fault @kind = 'suspect', @database = 'shop'; "+
+			"BACKUP LOG shop TO DISK = '/tail'")
+	a.sql(t,
+		"BACKUP LOG shop TO DISK = '/tail' WITH NO_TRUNCATE, CONTINUE_AFTER_ERROR; "+
+			"RESTORE DATABASE shop FROM DISK = '/full' WITH REPLACE, NORECOVERY")
 	a.is(t, "RESTORE LOG shop FROM DISK = '/tail'; DBCC CHECKDB (shop); SELECT v FROM shop.dbo.t", "1;2")
 	a.says(t, 3009, "EXEC mssqlsim.fault @kind = 'nohistory'; BACKUP LOG shop TO DISK = '/unknown'")
 	a.sql(t, "RESTORE VERIFYONLY FROM DISK = '/unknown'")
@@ -196,7 +229,9 @@ func TestBackup_Damage(t *testing.T) {
 func TestBackup_TraceFlagKeepsSuccessesOutOfTheErrorLog(t *testing.T) {
 	t.Parallel()
 	_, a := shop(t, nil)
-	a.sql(t, "DBCC TRACEON (3226, -1); BACKUP LOG shop TO DISK = 'NUL'; DBCC TRACEOFF (3226, -1); BACKUP LOG shop TO DISK = 'NUL'")
+	a.sql(t,
+		"DBCC TRACEON (3226, -1); BACKUP LOG shop TO DISK = 'NUL'; DBCC TRACEOFF (3226, -1); "+
+			"BACKUP LOG shop TO DISK = 'NUL'")
 	if n := len(a.sql(t, "EXEC sp_readerrorlog 0, 1, 'Log was backed up'").Sets[0].Rows); n != 1 {
 		t.Errorf("%d lines", n)
 	}
@@ -205,19 +240,26 @@ func TestBackup_TraceFlagKeepsSuccessesOutOfTheErrorLog(t *testing.T) {
 func TestDatabase_IsSwappedByName(t *testing.T) {
 	t.Parallel()
 	_, a := shop(t, nil)
-	a.sql(t, "RESTORE DATABASE copy FROM DISK = '/full' WITH RESTRICTED_USER, "+moveToCopy+"; CREATE LOGIN app WITH PASSWORD = 'App-Passw0rd'; USE copy; CREATE USER app")
+	a.sql(t,
+		"RESTORE DATABASE copy FROM DISK = '/full' WITH RESTRICTED_USER, "+moveToCopy+
+			"; CREATE LOGIN app WITH PASSWORD = 'App-Passw0rd'; USE copy; CREATE USER app")
 	a.says(t, 15233, "USE copy; EXEC sp_addextendedproperty 'p', 'one'; EXEC sp_addextendedproperty 'P', 'two'")
-	a.is(t, "USE copy; EXEC sp_updateextendedproperty 'p', 'three'; BEGIN TRAN; EXEC sp_dropextendedproperty 'p'; ROLLBACK; SELECT value FROM sys.extended_properties", "three")
+	a.is(t,
+		"USE copy; EXEC sp_updateextendedproperty 'p', 'three'; BEGIN TRAN; EXEC sp_dropextendedproperty 'p'; "+
+			"ROLLBACK; SELECT value FROM sys.extended_properties", "three")
 	a.says(t, 923, "EXECUTE AS LOGIN = 'app'; USE copy")
 	a.begin(a.sa(t), tsql.Request{SQL: "USE shop"})
 	a.says(t, 5030, "ALTER DATABASE shop MODIFY NAME = old")
 	a.says(t, 924, "ALTER DATABASE shop SET SINGLE_USER; USE shop")
-	a.sql(t, "ALTER DATABASE shop SET SINGLE_USER WITH ROLLBACK IMMEDIATE; ALTER DATABASE shop MODIFY NAME = old; ALTER DATABASE copy MODIFY NAME = shop; ALTER AUTHORIZATION ON DATABASE::shop TO sa")
+	a.sql(t,
+		"ALTER DATABASE shop SET SINGLE_USER WITH ROLLBACK IMMEDIATE; ALTER DATABASE shop MODIFY NAME = old; "+
+			"ALTER DATABASE copy MODIFY NAME = shop; ALTER AUTHORIZATION ON DATABASE::shop TO sa")
 	a.says(t, 3906, "ALTER DATABASE old SET READ_ONLY; INSERT old.dbo.t VALUES (2)")
 	a.is(t, "SELECT value FROM shop.sys.extended_properties", "three")
 }
 
-const promote = "EXEC sp_set_session_context 'external_cluster', 'yes'; ALTER AVAILABILITY GROUP ag1 FAILOVER; WAITFOR DELAY '00:00:30'"
+const promote = "EXEC sp_set_session_context 'external_cluster', 'yes'; ALTER AVAILABILITY GROUP ag1 FAILOVER; " +
+	"WAITFOR DELAY '00:00:30'"
 
 // A primary backs up a commit that no secondary has, and dies.
 func TestBackup_OfLogThatAFailoverLoses(t *testing.T) {
@@ -229,14 +271,18 @@ func TestBackup_OfLogThatAFailoverLoses(t *testing.T) {
 		newGroup(t, c, "a", "b", "c")
 		a := c.nodes["a"]
 		b := c.nodes["b"]
-		a.sql(t, "CREATE TABLE shop.dbo.t (v int); BACKUP DATABASE shop TO DISK = '/full'; INSERT shop.dbo.t VALUES (1); BACKUP LOG shop TO DISK = '/1'; WAITFOR DELAY '00:00:01'")
+		a.sql(t,
+			"CREATE TABLE shop.dbo.t (v int); BACKUP DATABASE shop TO DISK = '/full'; INSERT shop.dbo.t VALUES (1); "+
+				"BACKUP LOG shop TO DISK = '/1'; WAITFOR DELAY '00:00:01'")
 		c.cut["a"] = true
 		a.begin(a.sa(t), tsql.Request{SQL: "INSERT shop.dbo.t VALUES (2)"})
 		lost := a.ask(t, "BACKUP LOG shop TO DISK = '/lost'; SELECT MAX(last_lsn) FROM msdb.dbo.backupset")
 		a.kill()
 		b.sql(t, promote)
 		b.sql(t, "INSERT shop.dbo.t VALUES (3); BACKUP LOG shop TO DISK = '/2'")
-		b.is(t, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states r, msdb.dbo.backupset s WHERE r.is_local = 1 AND r.recovery_lsn = s.first_lsn AND r.recovery_lsn < "+lost, "1")
+		b.is(t,
+			"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states r, msdb.dbo.backupset s WHERE r.is_local = 1 "+
+				"AND r.recovery_lsn = s.first_lsn AND r.recovery_lsn < "+lost, "1")
 		d := c.add("d", nil)
 		restore := func(logs ...string) string {
 			text := "RESTORE DATABASE shop FROM DISK = '/full' WITH REPLACE, NORECOVERY"
@@ -259,16 +305,22 @@ func TestBackup_ASeededCopyContinuesTheChain(t *testing.T) {
 	a := c.nodes["a"]
 	b := c.nodes["b"]
 	a.sql(t, "CREATE DATABASE late; BACKUP DATABASE late TO DISK = '/full'")
-	a.sql(t, "CREATE TABLE late.dbo.t (v int); INSERT late.dbo.t VALUES (1); ALTER AVAILABILITY GROUP ag1 ADD DATABASE late; WAITFOR DELAY '00:00:20'")
+	a.sql(t,
+		"CREATE TABLE late.dbo.t (v int); INSERT late.dbo.t VALUES (1); ALTER AVAILABILITY GROUP ag1 ADD DATABASE "+
+			"late; WAITFOR DELAY '00:00:20'")
 	a.sql(t, "EXEC mssqlsim.fault @kind = 'slowbackup', @rate = '1000'")
 	full := a.begin(a.sa(t), tsql.Request{SQL: "BACKUP DATABASE late TO DISK = '/interrupted'"})
 	b.sql(t, promote)
-	if !full.task.ended || full.count(3014) != 0 || !slices.ContainsFunc(a.log, func(l string) bool { return strings.Contains(l, "BACKUP failed") }) {
+	if !full.task.ended ||
+		full.count(3014) != 0 ||
+		!slices.ContainsFunc(a.log, func(l string) bool { return strings.Contains(l, "BACKUP failed") }) {
 		t.Errorf("a role change does not end the backup: %s", show(&full.res, false))
 	}
 	b.says(t, 3256, "RESTORE VERIFYONLY FROM DISK = '/interrupted'")
 	b.sql(t, "BACKUP LOG late TO DISK = '/log'; BACKUP DATABASE late TO DISK = '/diff' WITH DIFFERENTIAL")
 	for _, next := range []string{"LOG late FROM DISK = '/log'", "DATABASE late FROM DISK = '/diff'"} {
-		c.add("to"+next[:3], nil).is(t, "RESTORE DATABASE late FROM DISK = '/full' WITH NORECOVERY; RESTORE "+next+"; SELECT v FROM late.dbo.t", "1")
+		c.add("to"+next[:3], nil).is(t,
+			"RESTORE DATABASE late FROM DISK = '/full' WITH NORECOVERY; RESTORE "+next+"; SELECT v FROM late.dbo.t",
+			"1")
 	}
 }

@@ -15,7 +15,9 @@ func newGroup(t testing.TB, c *vcluster, names ...string) {
 	t.Helper()
 	trust(t, c, nil, names...)
 	makeGroup(t, c, "", names...)
-	c.nodes[names[0]].sql(t, "CREATE DATABASE shop; ALTER DATABASE shop SET RECOVERY FULL; BACKUP DATABASE shop TO DISK = 'NUL'; ALTER AVAILABILITY GROUP ag1 ADD DATABASE shop")
+	c.nodes[names[0]].sql(t,
+		"CREATE DATABASE shop; ALTER DATABASE shop SET RECOVERY FULL; BACKUP DATABASE shop TO DISK = 'NUL'; "+
+			"ALTER AVAILABILITY GROUP ag1 ADD DATABASE shop")
 	c.nodes[names[0]].sql(t, "WAITFOR DELAY '00:00:20'")
 }
 
@@ -23,13 +25,20 @@ func newGroup(t testing.TB, c *vcluster, names ...string) {
 func trust(t testing.TB, c *vcluster, change func(*engine.Config), names ...string) {
 	t.Helper()
 	for _, n := range names {
-		c.add(n, change).sql(t, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE own WITH SUBJECT = 'own'; BACKUP CERTIFICATE own TO FILE = '/"+n+
-			"'; CREATE ENDPOINT e STATE = STARTED AS TCP (LISTENER_PORT = 5022) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE own)")
+		c.add(n, change).sql(t,
+			"CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE own WITH SUBJECT = 'own'; "+
+				"BACKUP CERTIFICATE own TO FILE = '/"+n+
+				"'; CREATE ENDPOINT e STATE = STARTED AS TCP (LISTENER_PORT = 5022) FOR "+
+				"DATABASE_MIRRORING (ROLE = ALL, "+
+				"AUTHENTICATION = CERTIFICATE own)")
 	}
 	for _, n := range names {
 		for _, p := range names {
 			if p != n {
-				c.nodes[n].sql(t, "CREATE LOGIN l_"+p+" WITH PASSWORD = 'Peer-Passw0rd'; CREATE USER l_"+p+"; CREATE CERTIFICATE c_"+p+" AUTHORIZATION l_"+p+" FROM FILE = '/"+p+"'; GRANT CONNECT ON ENDPOINT::e TO l_"+p)
+				c.nodes[n].sql(t,
+					"CREATE LOGIN l_"+p+" WITH PASSWORD = 'Peer-Passw0rd'; CREATE USER l_"+p+"; CREATE CERTIFICATE c_"+
+						p+
+						" AUTHORIZATION l_"+p+" FROM FILE = '/"+p+"'; GRANT CONNECT ON ENDPOINT::e TO l_"+p)
 			}
 		}
 	}
@@ -39,16 +48,21 @@ func trust(t testing.TB, c *vcluster, change func(*engine.Config), names ...stri
 func makeGroup(t testing.TB, c *vcluster, options string, names ...string) {
 	t.Helper()
 	spec := func(n string) string {
-		return "'" + n + "' WITH (ENDPOINT_URL = 'TCP://" + n + ":5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL))"
+		return "'" + n + "' WITH (ENDPOINT_URL = 'TCP://" + n + ":5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, " +
+			"FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL))"
 	}
 	first := c.nodes[names[0]]
 	specs := make([]string, len(names))
 	for i, n := range names {
 		specs[i] = spec(n)
 	}
-	first.sql(t, "CREATE AVAILABILITY GROUP ag1 WITH ("+options+"CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 3600) FOR REPLICA ON "+strings.Join(specs, ", "))
+	first.sql(t,
+		"CREATE AVAILABILITY GROUP ag1 WITH ("+options+
+			"CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 3600) FOR REPLICA ON "+strings.Join(specs, ", "))
 	for _, n := range names[1:] {
-		c.nodes[n].sql(t, "ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
+		c.nodes[n].sql(t,
+			"ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP ag1 GRANT "+
+				"CREATE ANY DATABASE")
 	}
 }
 

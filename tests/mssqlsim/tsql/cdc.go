@@ -42,9 +42,13 @@ func setCapture(j *engine.CaptureJob, a param.List) error {
 		}
 		if (i >= 4) != (j.Kind == "cleanup") {
 			if j.Kind == "cleanup" {
-				return errs.New(22996, 16, 1, "When adding or modifying the CDC cleanup job, @pollinginterval, @maxtrans, @maxscans, and @continuous may not be assigned non-null values.")
+				return errs.New(22996, 16, 1,
+					"When adding or modifying the CDC cleanup job, @pollinginterval, @maxtrans, @maxscans, "+
+						"and @continuous may not be assigned non-null values.")
 			}
-			return errs.New(22995, 16, 1, "A value for the parameter @retention cannot be specified when the job type is 'capture'. Specify NULL for the parameter, or omit the parameter from the statement.")
+			return errs.New(22995, 16, 1,
+				"A value for the parameter @retention cannot be specified when the job type is 'capture'. "+
+					"Specify NULL for the parameter, or omit the parameter from the statement.")
 		}
 		n, err := a.Int(i, 0)
 		if err != nil {
@@ -59,8 +63,8 @@ func setCapture(j *engine.CaptureJob, a param.List) error {
 	return nil
 }
 
-// addCaptureJob is sp_cdc_add_job: a job that runs all the time, or cleans up at night. Like the real one it starts with
-// the agent and at once.
+// addCaptureJob is sp_cdc_add_job: a job that runs all the time, or cleans up at night. Like the real one it starts
+// with the agent and at once.
 func (ex *exec) addCaptureJob(args []param.Arg) error {
 	a, err := param.Named("sp_cdc_add_job", args, append([]string{"@job_type", "@start_job"}, captureSettings...)...)
 	if err != nil {
@@ -68,9 +72,17 @@ func (ex *exec) addCaptureJob(args []param.Arg) error {
 	}
 	captured, database := ex.captures()
 	if !captured {
-		return errs.New(22901, 16, 1, "The database '%s' is not enabled for Change Data Capture. Ensure that the correct database context is set and retry the operation.", database)
+		return errs.New(22901, 16, 1,
+			"The database '%s' is not enabled for Change Data Capture. "+
+				"Ensure that the correct database context is set and retry the operation.", database)
 	}
-	settings := engine.CaptureJob{Kind: strings.ToLower(a.Text(0)), MaxTrans: 500, MaxScans: 10, PollingInterval: 5, Continuous: true}
+	settings := engine.CaptureJob{
+		Kind:            strings.ToLower(a.Text(0)),
+		MaxTrans:        500,
+		MaxScans:        10,
+		PollingInterval: 5,
+		Continuous:      true,
+	}
 	if settings.Kind == "cleanup" {
 		settings = engine.CaptureJob{Kind: "cleanup", Retention: 4320, Threshold: 5000}
 	}
@@ -84,7 +96,8 @@ func (ex *exec) addCaptureJob(args []param.Arg) error {
 		return err
 	})
 	if err == nil && settings.Kind == "capture" {
-		_ = ex.do(func() error { return ex.in.StartJob(ex.hst, ex.s.id, job.ID, 0) }) // without an agent it starts later
+		// without an agent it starts later
+		_ = ex.do(func() error { return ex.in.StartJob(ex.hst, ex.s.id, job.ID, 0) })
 	}
 	return err
 }
@@ -99,9 +112,13 @@ func (ex *exec) changeCaptureJob(args []param.Arg) error {
 	return ex.serverDDL(func() error {
 		id, _ := ex.in.CurrentDatabase(ex.s.id)
 		var wrong error
-		found, err := jobs.ChangeCapture(ex.hst, ex.in, ex.s.id, id, kind, func(j *engine.CaptureJob) { wrong = setCapture(j, a[1:]) })
+		found, err := jobs.ChangeCapture(ex.hst, ex.in, ex.s.id, id, kind, func(j *engine.CaptureJob) {
+			wrong = setCapture(j, a[1:])
+		})
 		if err == nil && !found {
-			err = errs.New(22997, 16, 1, "The Change Data Capture '%s' job does not exist in the system table 'msdb.dbo.cdc_jobs'. Use the stored procedure 'sys.sp_cdc_add_job' to add the Change Data Capture job.", kind)
+			err = errs.New(22997, 16, 1,
+				"The Change Data Capture '%s' job does not exist in the system table 'msdb.dbo.cdc_jobs'. "+
+					"Use the stored procedure 'sys.sp_cdc_add_job' to add the Change Data Capture job.", kind)
 		}
 		if err == nil {
 			err = wrong

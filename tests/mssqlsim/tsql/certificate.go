@@ -48,7 +48,8 @@ func (ex *exec) masterKey(s *parse.MasterKeyStmt) error {
 			return nil
 		}
 	}
-	return errs.New(15151, 16, 1, "Cannot find the symmetric key 'master key', because it does not exist or you do not have permission.")
+	return errs.New(15151, 16, 1,
+		"Cannot find the symmetric key 'master key', because it does not exist or you do not have permission.")
 }
 
 // certificateDate reads START_DATE and EXPIRY_DATE.
@@ -82,10 +83,15 @@ func (ex *exec) createCertificate(s *parse.CreateCertStmt) error {
 				return b, nil
 			}
 		}
-		return nil, errs.New(15208, 16, 6, "The certificate, asymmetric key, or private key file is not valid or does not exist; or you do not have permissions for it.")
+		return nil, errs.New(15208, 16, 6,
+			"The certificate, asymmetric key, or private key file is not valid or does not exist; "+
+				"or you do not have permissions for it.")
 	}
 	if s.File != "" {
-		if spec.DER, err = read(s.File, func(b []byte) bool { _, err := x509.ParseCertificate(b); return err == nil }); err != nil {
+		if spec.DER, err = read(s.File, func(b []byte) bool {
+			_, err := x509.ParseCertificate(b)
+			return err == nil
+		}); err != nil {
 			return err
 		}
 	}
@@ -105,7 +111,8 @@ func (ex *exec) backupCertificate(s *parse.BackupCertStmt) error {
 			der = ex.in.CertificateEncoded(ex.s.id, id)
 		}
 		if der == nil {
-			return errs.New(15151, 16, 1, "Cannot find the certificate '%s', because it does not exist or you do not have permission.", s.Name)
+			return errs.New(15151, 16, 1,
+				"Cannot find the certificate '%s', because it does not exist or you do not have permission.", s.Name)
 		}
 		if s.KeyFile == "" {
 			return nil
@@ -122,7 +129,9 @@ func (ex *exec) backupCertificate(s *parse.BackupCertStmt) error {
 		if f, ok := ex.s.host.(Files); ok && f.CreateFile(path, b) == nil {
 			return nil
 		}
-		return errs.New(15240, 16, 1, "Cannot write into file '%s'. Verify that you have write permissions, that the file path is valid, and that the file does not already exist.", path)
+		return errs.New(15240, 16, 1,
+			"Cannot write into file '%s'. Verify that you have write permissions, that the file path is valid, "+
+				"and that the file does not already exist.", path)
 	}
 	if err := write(s.File, der); err != nil {
 		return err

@@ -27,8 +27,11 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 		return ex.configure(options, advanced, name, a)
 	}
 	cols := []Column{
-		{Name: "name", Type: sqltypes.TNVarChar(35)}, {Name: "minimum", Type: sqltypes.TInt}, {Name: "maximum", Type: sqltypes.TInt},
-		{Name: "config_value", Type: sqltypes.TInt}, {Name: "run_value", Type: sqltypes.TInt},
+		{Name: "name", Type: sqltypes.TNVarChar(35)},
+		{Name: "minimum", Type: sqltypes.TInt},
+		{Name: "maximum", Type: sqltypes.TInt},
+		{Name: "config_value", Type: sqltypes.TInt},
+		{Name: "run_value", Type: sqltypes.TInt},
 	}
 	var rows []engine.Row
 	for _, o := range options {
@@ -36,7 +39,11 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 			continue
 		}
 		rows = append(rows, engine.Row{
-			sqltypes.NewNVarChar(o.Name), sqltypes.NewInt(int32(o.Min)), sqltypes.NewInt(int32(o.Max)), sqltypes.NewInt(int32(o.Value)), sqltypes.NewInt(int32(o.Running)),
+			sqltypes.NewNVarChar(o.Name),
+			sqltypes.NewInt(int32(o.Min)),
+			sqltypes.NewInt(int32(o.Max)),
+			sqltypes.NewInt(int32(o.Value)),
+			sqltypes.NewInt(int32(o.Running)),
 		})
 	}
 	if name != "" && len(rows) == 0 {
@@ -48,7 +55,8 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 }
 
 func errNoOption(name string) error {
-	return errs.New(15123, 16, 1, "The configuration option '%s' does not exist, or it may be an advanced option.", name)
+	return errs.New(15123, 16, 1, "The configuration option '%s' does not exist, or it may be an advanced option.",
+		name)
 }
 
 func (ex *exec) configure(options []views.Option, advanced bool, name string, a param.List) error {
@@ -61,7 +69,9 @@ func (ex *exec) configure(options []views.Option, advanced bool, name string, a 
 			return err
 		}
 		if o.WindowsOnly {
-			return errs.New(15392, 16, 2, "The specified option '%s' is not supported by this edition of SQL Server and cannot be changed using sp_configure.", o.Name)
+			return errs.New(15392, 16, 2,
+				"The specified option '%s' is not supported by this edition of SQL Server and cannot be changed "+
+					"using sp_configure.", o.Name)
 		}
 		if (v < o.Min || v > o.Max) && (v != 0 || !o.Automatic) {
 			return errs.New(15129, 16, 1, "'%d' is not a valid value for configuration option '%s'.", v, o.Name)
@@ -69,7 +79,13 @@ func (ex *exec) configure(options []views.Option, advanced bool, name string, a 
 		if err := ex.do(func() error { return ex.in.Configure(ex.hst, ex.s.id, o.ID, v) }); err != nil {
 			return err
 		}
-		ex.message(*sqltypes.Errf(15457, 0, 1, "Configuration option '%s' changed from %d to %d. Run the RECONFIGURE statement to install.", o.Name, o.Value, v), 0, "")
+		ex.message(
+			*sqltypes.Errf(15457, 0, 1,
+				"Configuration option '%s' changed from %d to %d. Run the RECONFIGURE statement to install.",
+				o.Name, o.Value, v),
+			0,
+			"",
+		)
 		return nil
 	}
 	return errNoOption(name)
@@ -93,10 +109,12 @@ func (ex *exec) spServer(proc string, args []param.Arg) error {
 		return err
 	}
 	if name := a.Text(0); name == "" || sqltypes.TextLen(name) > 128 {
-		return errs.New(15015, 16, 1, "The server '%s' does not exist. Use sp_helpserver to show available servers.", name)
+		return errs.New(15015, 16, 1, "The server '%s' does not exist. Use sp_helpserver to show available servers.",
+			name)
 	}
 	if !equalName(a.Text(1), "local") {
-		return errs.New(15663, 16, 1, "Feature \"sp_addserver\" is no longer supported. Replace remote servers by using linked servers.")
+		return errs.New(15663, 16, 1,
+			"Feature \"sp_addserver\" is no longer supported. Replace remote servers by using linked servers.")
 	}
 	return ex.do(func() error { return ex.in.AddServer(ex.hst, ex.s.id, a.Text(0)) })
 }

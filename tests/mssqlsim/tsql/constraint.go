@@ -51,7 +51,9 @@ func (c *checker) conflict(kind, constraint, table string, t *engine.Table, cols
 	if len(cols) == 1 {
 		column = ", column '" + t.Columns[cols[0]].Name + "'"
 	}
-	return errs.New(547, 16, 0, "The %s statement conflicted with the %s constraint \"%s\". The conflict occurred in database \"%s\", table \"%s\"%s.", c.verb, kind, constraint, c.r.Database, table, column)
+	return errs.New(547, 16, 0,
+		"The %s statement conflicted with the %s constraint \"%s\". The conflict occurred in database \"%s\", "+
+			"table \"%s\"%s.", c.verb, kind, constraint, c.r.Database, table, column)
 }
 
 // row checks the values of a new row; old is the row that it replaces, nil for a new one.
@@ -193,14 +195,16 @@ func (ex *exec) addForeignKey(db engine.DatabaseID, t *engine.Table, d *parse.Co
 	for _, n := range d.Cols {
 		at := findColumn(t, n)
 		if at < 0 {
-			return errs.New(1769, 16, 1, "Foreign key '%s' references invalid column '%s' in referencing table '%s'.", fk.Name, n, t.Name)
+			return errs.New(1769, 16, 1, "Foreign key '%s' references invalid column '%s' in referencing table '%s'.",
+				fk.Name, n, t.Name)
 		}
 		fk.Columns = append(fk.Columns, at)
 	}
 	for _, n := range d.RefCols {
 		at := findColumn(parent, n)
 		if at < 0 {
-			return errs.New(1770, 16, 0, "Foreign key '%s' references invalid column '%s' in referenced table '%s'.", fk.Name, n, parent.Name)
+			return errs.New(1770, 16, 0, "Foreign key '%s' references invalid column '%s' in referenced table '%s'.",
+				fk.Name, n, parent.Name)
 		}
 		fk.RefColumns = append(fk.RefColumns, at)
 	}
@@ -209,13 +213,18 @@ func (ex *exec) addForeignKey(db engine.DatabaseID, t *engine.Table, d *parse.Co
 		if d.RefCols == nil && k.Primary {
 			fk.RefColumns = k.Columns
 		}
-		key = key || ((k.Primary || k.Unique) && len(k.Columns) == len(fk.RefColumns) && sameSet(k.Columns, fk.RefColumns))
+		key = key ||
+			((k.Primary || k.Unique) && len(k.Columns) == len(fk.RefColumns) && sameSet(k.Columns, fk.RefColumns))
 	}
 	if !key {
-		return errs.New(1776, 16, 0, "There are no primary or candidate keys in the referenced table '%s' that match the referencing column list in the foreign key '%s'.", parent.Name, fk.Name)
+		return errs.New(1776, 16, 0,
+			"There are no primary or candidate keys in the referenced table '%s' that match the referencing column "+
+				"list in the foreign key '%s'.", parent.Name, fk.Name)
 	}
 	if len(fk.Columns) != len(fk.RefColumns) {
-		return errs.New(8139, 16, 0, "Number of referencing columns in foreign key differs from number of referenced columns, table '%s'.", t.Name)
+		return errs.New(8139, 16, 0,
+			"Number of referencing columns in foreign key differs from number of referenced columns, table '%s'.",
+			t.Name)
 	}
 	t.Foreign = append(t.Foreign, fk)
 	return nil

@@ -16,7 +16,8 @@ func ofInstance(n *parse.Node) string {
 		return "CREATE, ALTER or DROP DATABASE"
 	case *parse.ReconfigStmt:
 		return "RECONFIGURE"
-	case *parse.CreateCertStmt, *parse.DropCertStmt, *parse.BackupCertStmt: // a real server keeps them in the group's master
+	// a real server keeps them in the group's master
+	case *parse.CreateCertStmt, *parse.DropCertStmt, *parse.BackupCertStmt:
 		return "In the simulated server, a statement about certificates"
 	}
 	return ""

@@ -48,7 +48,8 @@ func (ex *exec) createTable(s *parse.CreateTableStmt) error {
 	return ex.ddl(func() error {
 		db, dbName, err := ex.database(s.Obj)
 		if err != nil {
-			return errs.New(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.", s.Obj.DB)
+			return errs.New(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.",
+				s.Obj.DB)
 		}
 		if err := ex.mayDefine(db, dbName, "CREATE TABLE"); err != nil {
 			return err
@@ -111,10 +112,15 @@ func (ex *exec) selectInto(bq *bind.Query, rows []engine.Row) error {
 	}
 	for i, c := range bq.Columns {
 		if c.Name == "" {
-			return errs.Bind(o.Line, 1038, 15, 5, "An object or column name is missing or empty. For SELECT INTO statements, verify each column has a name. For other statements, look for empty alias names. Aliases defined as \"\" or [] are not allowed. Change the alias to a valid name.")
+			return errs.Bind(o.Line, 1038, 15, 5,
+				"An object or column name is missing or empty. For SELECT INTO statements, verify each column has a "+
+					"name. For other statements, look for empty alias names. "+
+					"Aliases defined as \"\" or [] are not allowed. Change the alias to a valid name.")
 		}
 		if findColumn(t, c.Name) >= 0 {
-			return errs.Bind(o.Line, 2705, 16, 3, "Column names in each table must be unique. Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
+			return errs.Bind(o.Line, 2705, 16, 3,
+				"Column names in each table must be unique. "+
+					"Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
 		}
 		t.Columns = append(t.Columns, engine.Column{Name: bq.Columns[i].Name, Type: c.Type, Nullable: c.Nullable})
 	}
@@ -193,7 +199,8 @@ func (ex *exec) dropObjects(s *parse.DropObjectStmt) error {
 }
 
 func errDrop(kind, name string) error {
-	return errs.New(3701, 11, 5, "Cannot drop the %s '%s', because it does not exist or you do not have permission.", kind, name)
+	return errs.New(3701, 11, 5, "Cannot drop the %s '%s', because it does not exist or you do not have permission.",
+		kind, name)
 }
 
 func (ex *exec) dropObject(s *parse.DropObjectStmt, o parse.ObjName) error {
@@ -230,7 +237,8 @@ func (ex *exec) dropObject(s *parse.DropObjectStmt, o parse.ObjName) error {
 			if err != nil {
 				return err
 			}
-			return errs.New(3726, 16, 1, "Could not drop object '%s' because it is referenced by a FOREIGN KEY constraint.", o.String())
+			return errs.New(3726, 16, 1,
+				"Could not drop object '%s' because it is referenced by a FOREIGN KEY constraint.", o.String())
 		}
 		return ex.in.DropTable(ex.hst, ex.s.id, db, t.ID)
 	}
@@ -254,7 +262,12 @@ func (ex *exec) createIndex(s *parse.CreateIndexStmt) error {
 		if s.Unique {
 			kind = "UNIQUE"
 		}
-		return nil, addConstraint(t, &parse.ConstraintDef{Name: s.Name, Kind: kind, Cols: s.Cols, Clustered: s.Clustered})
+		return nil, addConstraint(t, &parse.ConstraintDef{
+			Name:      s.Name,
+			Kind:      kind,
+			Cols:      s.Cols,
+			Clustered: s.Clustered,
+		})
 	})
 }
 
@@ -266,12 +279,15 @@ func (ex *exec) dropIndex(s *parse.DropObjectStmt) error {
 				continue
 			}
 			if k.Primary {
-				return nil, errs.New(3723, 16, 4, "An explicit DROP INDEX is not allowed on index '%s.%s'. It is being used for PRIMARY KEY constraint enforcement.", t.Name, name)
+				return nil, errs.New(3723, 16, 4,
+					"An explicit DROP INDEX is not allowed on index '%s.%s'. "+
+						"It is being used for PRIMARY KEY constraint enforcement.", t.Name, name)
 			}
 			t.Keys = append(t.Keys[:i:i], t.Keys[i+1:]...)
 			return nil, nil
 		}
-		return nil, errs.New(3701, 11, 7, "Cannot drop the index '%s.%s', because it does not exist or you do not have permission.", t.Name, name)
+		return nil, errs.New(3701, 11, 7,
+			"Cannot drop the index '%s.%s', because it does not exist or you do not have permission.", t.Name, name)
 	})
 	if err != nil && s.IfExists {
 		switch errs.Of(err).Msg.Number {
@@ -289,7 +305,8 @@ func (ex *exec) createModule(s *parse.CreateModuleStmt) error {
 	}
 	return ex.ddl(func() error {
 		if s.Obj.DB != "" {
-			return errs.New(166, 15, 1, "'CREATE/ALTER %s' does not allow specifying the database name as a prefix to the object name.", s.Kind)
+			return errs.New(166, 15, 1,
+				"'CREATE/ALTER %s' does not allow specifying the database name as a prefix to the object name.", s.Kind)
 		}
 		db, dbName, err := ex.database(s.Obj)
 		if err != nil {

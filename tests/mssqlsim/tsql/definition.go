@@ -37,12 +37,16 @@ func (ex *exec) tableOf(o parse.ObjName, d *parse.TableDef) (*engine.Table, erro
 		}
 		if c.Identity {
 			if identity {
-				return nil, errs.Bind(o.Line, 2744, 16, 2, "Multiple identity columns specified for table '%s'. Only one identity column per table is allowed.", t.Name)
+				return nil, errs.Bind(o.Line, 2744, 16, 2,
+					"Multiple identity columns specified for table '%s'. "+
+						"Only one identity column per table is allowed.", t.Name)
 			}
 			identity = true
 		}
 		if findColumn(t, c.Name) >= 0 {
-			return nil, errs.Bind(o.Line, 2705, 16, 3, "Column names in each table must be unique. Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
+			return nil, errs.Bind(o.Line, 2705, 16, 3,
+				"Column names in each table must be unique. "+
+					"Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
 		}
 		t.Columns = append(t.Columns, c)
 	}
@@ -71,10 +75,21 @@ func (ex *exec) foreignKeys(db engine.DatabaseID, t *engine.Table, l []parse.Con
 
 // columnOf makes a column.
 func columnOf(t *engine.Table, d *parse.ColumnDef) (engine.Column, error) {
-	c := engine.Column{Name: d.Name, Type: d.Typ, Nullable: (!d.NotNull && d.Typ.ID != sqltypes.SysName) || d.Nullable, Identity: d.Identity, Seed: d.Seed, Step: d.Step, Default: d.DfltText, DefaultName: d.DfltName}
+	c := engine.Column{
+		Name:        d.Name,
+		Type:        d.Typ,
+		Nullable:    (!d.NotNull && d.Typ.ID != sqltypes.SysName) || d.Nullable,
+		Identity:    d.Identity,
+		Seed:        d.Seed,
+		Step:        d.Step,
+		Default:     d.DfltText,
+		DefaultName: d.DfltName,
+	}
 	if c.Identity {
 		if !((d.Typ.IsInteger() && d.Typ.ID != sqltypes.Bit) || (d.Typ.IsDecimal() && d.Typ.Scale == 0)) {
-			return c, errs.Bind(d.Line, 2749, 16, 2, "Identity column '%s' must be of data type int, bigint, smallint, tinyint, or decimal or numeric with a scale of 0, unencrypted, and constrained to be nonnullable.", d.Name)
+			return c, errs.Bind(d.Line, 2749, 16, 2,
+				"Identity column '%s' must be of data type int, bigint, smallint, tinyint, "+
+					"or decimal or numeric with a scale of 0, unencrypted, and constrained to be nonnullable.", d.Name)
 		}
 		if c.Step == 0 {
 			return c, errs.Bind(d.Line, 2717, 16, 1, "The increment of an identity column must not be 0.")
@@ -112,7 +127,9 @@ func addConstraint(t *engine.Table, d *parse.ConstraintDef) error {
 			return errs.Bind(0, 8110, 16, 0, "Cannot add multiple PRIMARY KEY constraints to table '%s'.", t.Name)
 		}
 		if k.Name != "" && equalName(o.Name, k.Name) {
-			return errs.Bind(0, 1913, 16, 1, "The operation failed because an index or statistics with name '%s' already exists on table '%s'.", k.Name, t.Name)
+			return errs.Bind(0, 1913, 16, 1,
+				"The operation failed because an index or statistics with name '%s' already exists on table '%s'.",
+				k.Name, t.Name)
 		}
 	}
 	if k.Name == "" {

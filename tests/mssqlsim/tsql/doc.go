@@ -16,8 +16,8 @@
 // database for changes of its users and of the members of its roles.
 //
 // Outside: MERGE, cursors, other triggers, user-defined functions and schemas, FOR XML and FOR JSON,
-// RESTORE WITH STANDBY or to a mark, cascading foreign keys, distributed groups, money and text types. #Temporary tables and
-// table variables are not rolled back.
+// RESTORE WITH STANDBY or to a mark, cascading foreign keys, distributed groups, money and text types. #Temporary
+// tables and table variables are not rolled back.
 //
 // A statement runs inside one Host.Do: it sees one state of the instance. A name that cannot be
 // resolved (207, 208 …) ends the level that it stands in, as a failed compilation does; conversion

@@ -38,17 +38,25 @@ func metaFuncs(m map[string]builtin) {
 		}
 		return nvOrNull(ex.rd.DatabaseName(engine.DatabaseID(n))), nil
 	})
-	m["db_id"] = builtin{min: 0, max: 1, fixed: sqltypes.TSmallInt, strict: true, eval: func(ex *exec, a []value) (value, error) {
-		if len(a) == 0 {
-			n, _ := ex.in.CurrentDatabase(ex.s.id)
-			return sqltypes.NewSmallInt(int16(n)), nil
-		}
-		if n, ok := ex.in.LookupDatabase(funcs.Text(a[0])); ok {
-			return sqltypes.NewSmallInt(int16(n)), nil
-		}
-		return sqltypes.Null(sqltypes.TSmallInt), nil
-	}}
-	m["original_db_name"] = name(0, 0, func(ex *exec, _ []value) (value, error) { return nvOrNull(ex.s.login.Database), nil })
+	m["db_id"] = builtin{
+		min:    0,
+		max:    1,
+		fixed:  sqltypes.TSmallInt,
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			if len(a) == 0 {
+				n, _ := ex.in.CurrentDatabase(ex.s.id)
+				return sqltypes.NewSmallInt(int16(n)), nil
+			}
+			if n, ok := ex.in.LookupDatabase(funcs.Text(a[0])); ok {
+				return sqltypes.NewSmallInt(int16(n)), nil
+			}
+			return sqltypes.Null(sqltypes.TSmallInt), nil
+		},
+	}
+	m["original_db_name"] = name(0, 0, func(ex *exec, _ []value) (value, error) {
+		return nvOrNull(ex.s.login.Database), nil
+	})
 	m["object_id"] = id(1, 2, objectID)
 	m["object_name"] = name(1, 2, func(ex *exec, a []value) (value, error) {
 		_, n, err := ex.objectByID(a)
@@ -105,22 +113,28 @@ func metaFuncs(m map[string]builtin) {
 		}
 		return sqltypes.Null(sqltypes.TInt), nil
 	})
-	m["col_length"] = builtin{min: 2, max: 2, fixed: sqltypes.TSmallInt, strict: true, eval: func(ex *exec, a []value) (value, error) {
-		null := sqltypes.Null(sqltypes.TSmallInt)
-		o, ok := parse.SplitName(funcs.Text(a[0]))
-		if !ok {
-			return null, nil
-		}
-		r, err := ex.Resolve(o)
-		if err != nil || r.Table == nil {
-			return null, nil
-		}
-		at := findColumn(r.Table, funcs.Text(a[1]))
-		if at < 0 {
-			return null, nil
-		}
-		return sqltypes.NewSmallInt(int16(views.MaxLength(r.Table.Columns[at].Type))), nil
-	}}
+	m["col_length"] = builtin{
+		min:    2,
+		max:    2,
+		fixed:  sqltypes.TSmallInt,
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			null := sqltypes.Null(sqltypes.TSmallInt)
+			o, ok := parse.SplitName(funcs.Text(a[0]))
+			if !ok {
+				return null, nil
+			}
+			r, err := ex.Resolve(o)
+			if err != nil || r.Table == nil {
+				return null, nil
+			}
+			at := findColumn(r.Table, funcs.Text(a[1]))
+			if at < 0 {
+				return null, nil
+			}
+			return sqltypes.NewSmallInt(int16(views.MaxLength(r.Table.Columns[at].Type))), nil
+		},
+	}
 	m["col_name"] = name(2, 2, func(ex *exec, a []value) (value, error) {
 		n, err := funcs.Int(a[1])
 		if err != nil {
@@ -142,9 +156,15 @@ func metaFuncs(m map[string]builtin) {
 		}
 		return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 	})
-	m["databasepropertyex"] = builtin{min: 2, max: 2, fixed: sqltypes.TVariant, strict: true, eval: func(ex *exec, a []value) (value, error) {
-		return ex.databaseProperty(funcs.Text(a[0]), strings.ToLower(funcs.Text(a[1]))), nil
-	}}
+	m["databasepropertyex"] = builtin{
+		min:    2,
+		max:    2,
+		fixed:  sqltypes.TVariant,
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			return ex.databaseProperty(funcs.Text(a[0]), strings.ToLower(funcs.Text(a[1]))), nil
+		},
+	}
 	m["objectproperty"] = id(2, 2, func(ex *exec, a []value) (value, error) {
 		_, n, err := ex.objectByID(a[:1])
 		if err != nil || n == "" {
@@ -170,19 +190,30 @@ func metaFuncs(m map[string]builtin) {
 		}
 		return sqltypes.Null(sqltypes.TInt), nil
 	})
-	m["ident_current"] = builtin{min: 1, max: 1, fixed: sqltypes.TNumeric(38, 0), strict: true, eval: func(ex *exec, a []value) (value, error) {
-		null := sqltypes.Null(sqltypes.TNumeric(38, 0))
-		o, ok := parse.SplitName(funcs.Text(a[0]))
-		if !ok {
-			return null, nil
-		}
-		r, err := ex.Resolve(o)
-		if err != nil || r.Table == nil || memtable.IdentityColumn(r.Table) < 0 {
-			return null, nil
-		}
-		return sqltypes.Cast(sqltypes.NewBigInt(ex.in.IdentityValue(ex.s.id, r.DB, r.Table.ID)), sqltypes.TNumeric(38, 0), 0)
-	}}
-	m["scope_identity"] = builtin{fixed: sqltypes.TNumeric(38, 0), eval: func(ex *exec, _ []value) (value, error) { return ex.s.identity, nil }}
+	m["ident_current"] = builtin{
+		min:    1,
+		max:    1,
+		fixed:  sqltypes.TNumeric(38, 0),
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			null := sqltypes.Null(sqltypes.TNumeric(38, 0))
+			o, ok := parse.SplitName(funcs.Text(a[0]))
+			if !ok {
+				return null, nil
+			}
+			r, err := ex.Resolve(o)
+			if err != nil || r.Table == nil || memtable.IdentityColumn(r.Table) < 0 {
+				return null, nil
+			}
+			return sqltypes.Cast(
+				sqltypes.NewBigInt(ex.in.IdentityValue(ex.s.id, r.DB, r.Table.ID)), sqltypes.TNumeric(38, 0), 0,
+			)
+		},
+	}
+	m["scope_identity"] = builtin{
+		fixed: sqltypes.TNumeric(38, 0),
+		eval:  func(ex *exec, _ []value) (value, error) { return ex.s.identity, nil },
+	}
 }
 
 // objectID is OBJECT_ID: user tables, stored modules and system views.
@@ -197,7 +228,9 @@ func objectID(ex *exec, a []value) (value, error) {
 		want = strings.ToUpper(strings.TrimSpace(funcs.Text(a[1])))
 	}
 	if strings.HasPrefix(o.Name, "#") {
-		if t := ex.s.temp[strings.ToLower(o.Name)]; t != nil && (o.DB == "" || equalName(o.DB, "tempdb")) && (want == "" || want == "U") {
+		if t := ex.s.temp[strings.ToLower(o.Name)]; t != nil &&
+			(o.DB == "" || equalName(o.DB, "tempdb")) &&
+			(want == "" || want == "U") {
 			return sqltypes.NewInt(int32(t.Def().ID)), nil
 		}
 		return null, nil
@@ -206,7 +239,9 @@ func objectID(ex *exec, a []value) (value, error) {
 	if err != nil {
 		return null, nil
 	}
-	if v := ex.systemViews().Find(db, strings.ToLower(o.Schema), strings.ToLower(o.Name)); v != nil && (want == "" || want == "V") && (v.Name != "cdc_jobs" || ex.hasCaptureJobs()) {
+	if v := ex.systemViews().Find(db, strings.ToLower(o.Schema), strings.ToLower(o.Name)); v != nil &&
+		(want == "" || want == "V") &&
+		(v.Name != "cdc_jobs" || ex.hasCaptureJobs()) {
 		return sqltypes.NewInt(v.ID()), nil
 	}
 	if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, false); engine.Failed(err) {

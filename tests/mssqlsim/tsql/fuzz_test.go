@@ -17,7 +17,8 @@ import (
 func FuzzExecutor(f *testing.F) {
 	for _, s := range []string{
 		"SELECT * FROM sys.databases a CROSS JOIN sys.databases b ORDER BY a.name DESC, 2 OFFSET 1 ROWS",
-		"CREATE TABLE t (a int IDENTITY PRIMARY KEY, b varchar(5) DEFAULT 'x'); INSERT t (b) VALUES ('y'); UPDATE t SET b = NULL WHERE a = 1; SELECT COUNT(*) FROM t GROUP BY b HAVING MAX(a) > 0",
+		"CREATE TABLE t (a int IDENTITY PRIMARY KEY, b varchar(5) DEFAULT 'x'); INSERT t (b) VALUES ('y'); " +
+			"UPDATE t SET b = NULL WHERE a = 1; SELECT COUNT(*) FROM t GROUP BY b HAVING MAX(a) > 0",
 		"DECLARE @i int = 0; WHILE @i < 10 BEGIN SET @i += 1; IF @i = 5 BREAK END",
 		"BEGIN TRY EXEC('SELECT 1/0') END TRY BEGIN CATCH SELECT ERROR_MESSAGE() END CATCH",
 		"WITH c AS (SELECT 1 AS n UNION ALL SELECT n + 1 FROM c WHERE n < 9) SELECT SUM(n) OVER (ORDER BY n) FROM c",
@@ -99,10 +100,14 @@ func FuzzQuoting(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		if name == "" || sqltypes.TextLen(name) > 128 || strings.ToValidUTF8(name, "") != name || strings.ContainsRune(name, 0) {
+		if name == "" ||
+			sqltypes.TextLen(name) > 128 ||
+			strings.ToValidUTF8(name, "") != name ||
+			strings.ContainsRune(name, 0) {
 			return
 		}
-		text := "SELECT N'" + strings.ReplaceAll(name, "'", "''") + "' AS [" + strings.ReplaceAll(name, "]", "]]") + "], QUOTENAME(N'" + strings.ReplaceAll(name, "'", "''") + "') AS q"
+		text := "SELECT N'" + strings.ReplaceAll(name, "'", "''") + "' AS [" + strings.ReplaceAll(name, "]", "]]") +
+			"], QUOTENAME(N'" + strings.ReplaceAll(name, "'", "''") + "') AS q"
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
 		if err != nil || q.res.Err() != nil {
 			t.Fatalf("%s: %v %v", text, err, q.res.Err())
@@ -127,8 +132,15 @@ func BenchmarkBatches(b *testing.B) {
 	n.sql(b, "USE d; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT t VALUES (1, 0), (2, 0), (3, 0)")
 	for _, q := range []struct{ name, text string }{
 		{name: "select1", text: "SELECT 1"},
-		{name: "views", text: "SELECT r.replica_server_name, s.role_desc FROM sys.dm_hadr_availability_replica_states s JOIN sys.availability_replicas r ON r.replica_id = s.replica_id WHERE s.is_local = 1"},
-		{name: "databases", text: "SELECT name, state_desc, recovery_model_desc FROM sys.databases WHERE database_id > 4"},
+		{
+			name: "views",
+			text: "SELECT r.replica_server_name, s.role_desc FROM sys.dm_hadr_availability_replica_states s JOIN " +
+				"sys.availability_replicas r ON r.replica_id = s.replica_id WHERE s.is_local = 1",
+		},
+		{
+			name: "databases",
+			text: "SELECT name, state_desc, recovery_model_desc FROM sys.databases WHERE database_id > 4",
+		},
 		{name: "update", text: "UPDATE d.dbo.t SET v = v + 1 WHERE id = 2"},
 		{name: "read", text: "SELECT v FROM d.dbo.t WHERE id = 2"},
 		{name: "guard", text: "IF EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = 'x') SELECT 1"},

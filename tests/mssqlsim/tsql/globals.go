@@ -29,7 +29,8 @@ func global(name string) (builtin, bool) {
 		return number(func(ex *exec) int64 { return int64(ex.depth) })
 	case "@@spid":
 		return get(sqltypes.TSmallInt, func(ex *exec) value { return sqltypes.NewSmallInt(int16(ex.s.id)) })
-	case "@@procid", "@@fetch_status", "@@cursor_rows", "@@cpu_busy", "@@io_busy", "@@idle", "@@pack_received", "@@pack_sent",
+	case "@@procid", "@@fetch_status", "@@cursor_rows", "@@cpu_busy", "@@io_busy", "@@idle", "@@pack_received",
+		"@@pack_sent",
 		"@@packet_errors", "@@total_errors", "@@total_read", "@@total_write", "@@timeticks", "@@langid":
 		return number(func(*exec) int64 { return 0 })
 	case "@@connections":
@@ -88,5 +89,6 @@ func (ex *exec) version() string {
 	if h, err := ex.in.HostInfo(ex.hst, ex.s.id); err == nil {
 		host = h.Platform + " (" + h.Distribution + " " + h.Release + ")"
 	}
-	return "Microsoft SQL Server " + year + " (" + level + ") - " + full + " (X64) \n\tCopyright (C) Microsoft Corporation\n\t" + edition + " on " + host + " <X64>"
+	return "Microsoft SQL Server " + year + " (" + level + ") - " + full +
+		" (X64) \n\tCopyright (C) Microsoft Corporation\n\t" + edition + " on " + host + " <X64>"
 }

@@ -14,7 +14,9 @@ func (ex *exec) groupContext(what string) error {
 	}
 	return ex.do(func() error {
 		if db, _ := ex.in.CurrentDatabase(ex.s.id); db != engine.MasterID {
-			return errs.New(35208, 16, 1, "Availability-group DDL operations are permitted only when you are using the master database. Run the USE master statement, and retry your availability-group DDL command.")
+			return errs.New(35208, 16, 1,
+				"Availability-group DDL operations are permitted only when you are using the master database. "+
+					"Run the USE master statement, and retry your availability-group DDL command.")
 		}
 		return nil
 	})
@@ -52,7 +54,10 @@ func (ex *exec) createGroup(s *parse.CreateGroupStmt) error {
 		return err
 	}
 	if s.C.Options.Distributed {
-		return errs.New(41199, 16, 1, "The specified command is invalid because the Always On Availability Groups feature 'distributed availability group' is not supported by this edition of SQL Server. For information about features supported by the editions of SQL Server, see SQL Server Books Online.")
+		return errs.New(41199, 16, 1,
+			"The specified command is invalid because the Always On Availability Groups feature 'distributed "+
+				"availability group' is not supported by this edition of SQL Server. "+
+				"For information about features supported by the editions of SQL Server, see SQL Server Books Online.")
 	}
 	return ex.blocking(func() (engine.WaitID, error) { return ex.in.CreateAvailabilityGroup(ex.hst, ex.s.id, s.C) })
 }

@@ -19,7 +19,12 @@ func columnsOf(t *engine.Table, names []string, line int) ([]int, error) {
 		}
 		for _, o := range out {
 			if o == at {
-				return nil, errs.Bind(line, 264, 16, 1, "The column name '%s' is specified more than once in the SET clause or column list of an INSERT. A column cannot be assigned more than one value in the same clause. Modify the clause to make sure that a column is updated only once. If this statement updates or inserts columns into a view, column aliasing can conceal the duplication in your code.", n)
+				return nil, errs.Bind(line, 264, 16, 1,
+					"The column name '%s' is specified more than once in the SET clause or column list of an INSERT. "+
+						"A column cannot be assigned more than one value in the same clause. "+
+						"Modify the clause to make sure that a column is updated only once. "+
+						"If this statement updates or inserts columns into a view, column aliasing can conceal the "+
+						"duplication in your code.", n)
 			}
 		}
 		out = append(out, at)
@@ -40,12 +45,15 @@ func findColumn(t *engine.Table, name string) int {
 func storeValue(t *engine.Table, c *engine.Column, v value) (value, error) {
 	if v.IsNull() {
 		if !c.Nullable {
-			return v, errs.New(515, 16, 2, "Cannot insert the value NULL into column '%s', table '%s'; column does not allow nulls. INSERT fails.", c.Name, t.Name)
+			return v, errs.New(515, 16, 2,
+				"Cannot insert the value NULL into column '%s', table '%s'; column does not allow nulls. INSERT fails.",
+				c.Name, t.Name)
 		}
 		return sqltypes.Null(c.Type), nil
 	}
-	if c.Type.Len != sqltypes.Max && ((c.Type.IsString() && v.Type().IsString() && sqltypes.TextLen(v.Text()) > int(c.Type.Len)) ||
-		(c.Type.IsBinary() && v.Type().IsBinary() && len(v.Bytes()) > int(c.Type.Len))) {
+	if c.Type.Len != sqltypes.Max &&
+		((c.Type.IsString() && v.Type().IsString() && sqltypes.TextLen(v.Text()) > int(c.Type.Len)) ||
+			(c.Type.IsBinary() && v.Type().IsBinary() && len(v.Bytes()) > int(c.Type.Len))) {
 		text := v.Text()
 		if c.Type.IsString() {
 			// trailing spaces beyond the length are dropped silently
@@ -54,7 +62,9 @@ func storeValue(t *engine.Table, c *engine.Column, v value) (value, error) {
 				return sqltypes.Assign(v, c.Type)
 			}
 		}
-		return v, errs.New(2628, 16, 1, "String or binary data would be truncated in table '%s', column '%s'. Truncated value: '%s'.", t.Name, c.Name, sqltypes.CutText(text, int(c.Type.Len)))
+		return v, errs.New(2628, 16, 1,
+			"String or binary data would be truncated in table '%s', column '%s'. Truncated value: '%s'.",
+			t.Name, c.Name, sqltypes.CutText(text, int(c.Type.Len)))
 	}
 	return sqltypes.Assign(v, c.Type)
 }
@@ -96,7 +106,9 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 		}
 		for _, c := range cols {
 			if t.Columns[c].Identity && !identityInsert {
-				return errs.New(544, 16, 1, "Cannot insert explicit value for identity column in table '%s' when IDENTITY_INSERT is set to OFF.", t.Name)
+				return errs.New(544, 16, 1,
+					"Cannot insert explicit value for identity column in table '%s' when IDENTITY_INSERT "+
+						"is set to OFF.", t.Name)
 			}
 		}
 		if out, err = ex.bindOutput(s.Output, t, false); err != nil {
@@ -182,21 +194,33 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 
 func errWidth(s *parse.InsertStmt, have, want int) error {
 	if _, ok := s.Q.Body.(*parse.ValuesBody); ok && s.Cols == nil {
-		return errs.Bind(s.ColLine, 213, 16, 1, "Column name or number of supplied values does not match table definition.")
+		return errs.Bind(s.ColLine, 213, 16, 1,
+			"Column name or number of supplied values does not match table definition.")
 	}
 	if s.Cols == nil {
-		return errs.Bind(s.ColLine, 213, 16, 1, "Column name or number of supplied values does not match table definition.")
+		return errs.Bind(s.ColLine, 213, 16, 1,
+			"Column name or number of supplied values does not match table definition.")
 	}
 	if _, ok := s.Q.Body.(*parse.ValuesBody); ok {
 		if have < want {
-			return errs.Bind(s.ColLine, 109, 15, 1, "There are more columns in the INSERT statement than values specified in the VALUES clause. The number of values in the VALUES clause must match the number of columns specified in the INSERT statement.")
+			return errs.Bind(s.ColLine, 109, 15, 1,
+				"There are more columns in the INSERT statement than values specified in the VALUES clause. "+
+					"The number of values in the VALUES clause must match the number of columns specified in the "+
+					"INSERT statement.")
 		}
-		return errs.Bind(s.ColLine, 110, 15, 1, "There are fewer columns in the INSERT statement than values specified in the VALUES clause. The number of values in the VALUES clause must match the number of columns specified in the INSERT statement.")
+		return errs.Bind(s.ColLine, 110, 15, 1,
+			"There are fewer columns in the INSERT statement than values specified in the VALUES clause. "+
+				"The number of values in the VALUES clause must match the number of columns specified in the "+
+				"INSERT statement.")
 	}
 	if have < want {
-		return errs.Bind(s.ColLine, 120, 15, 1, "The select list for the INSERT statement contains fewer items than the insert list. The number of SELECT values must match the number of INSERT columns.")
+		return errs.Bind(s.ColLine, 120, 15, 1,
+			"The select list for the INSERT statement contains fewer items than the insert list. "+
+				"The number of SELECT values must match the number of INSERT columns.")
 	}
-	return errs.Bind(s.ColLine, 121, 15, 1, "The select list for the INSERT statement contains more items than the insert list. The number of SELECT values must match the number of INSERT columns.")
+	return errs.Bind(s.ColLine, 121, 15, 1,
+		"The select list for the INSERT statement contains more items than the insert list. "+
+			"The number of SELECT values must match the number of INSERT columns.")
 }
 
 // defaultMark stands for DEFAULT in a VALUES row.

@@ -19,14 +19,18 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	newGroup(t, c, "a", "b", "c")
 	questions := []string{
 		"SELECT name, state_desc, recovery_model_desc FROM sys.databases ORDER BY name",
-		"SELECT COUNT(*) AS n FROM sys.availability_replicas AS r WHERE EXISTS (SELECT 1 FROM sys.dm_hadr_availability_replica_states AS s WHERE s.replica_id = r.replica_id AND s.connected_state = 1)",
+		"SELECT COUNT(*) AS n FROM sys.availability_replicas AS r WHERE EXISTS (SELECT 1 FROM " +
+			"sys.dm_hadr_availability_replica_states AS s WHERE s.replica_id = r.replica_id AND s.connected_state = 1)",
 		"SELECT name FROM sys.server_principals WHERE type = 'S' ORDER BY name",
-		"SELECT p.name, x.permission_name FROM sys.server_permissions AS x JOIN sys.server_principals AS p ON p.principal_id = x.grantee_principal_id ORDER BY p.name, x.permission_name",
-		"SELECT MAX(CASE WHEN role_desc = 'PRIMARY' THEN 1 ELSE 0 END) AS p FROM sys.dm_hadr_availability_replica_states",
+		"SELECT p.name, x.permission_name FROM sys.server_permissions AS x JOIN sys.server_principals AS p ON " +
+			"p.principal_id = x.grantee_principal_id ORDER BY p.name, x.permission_name",
+		"SELECT MAX(CASE WHEN role_desc = 'PRIMARY' THEN 1 ELSE 0 END) AS p FROM " +
+			"sys.dm_hadr_availability_replica_states",
 		"SELECT @@SERVERNAME AS n, SERVERPROPERTY('ServerName') AS p",
 		"SELECT name FROM shop.sys.tables UNION ALL SELECT name FROM sys.certificates",
 		"SELECT COUNT(*) AS n FROM shop.dbo.t",
-		"DECLARE @n int = (SELECT COUNT(*) FROM sys.server_principals); SELECT @n AS n, COUNT(*) AS d FROM sys.certificates",
+		"DECLARE @n int = (SELECT COUNT(*) FROM sys.server_principals); SELECT @n AS n, " +
+			"COUNT(*) AS d FROM sys.certificates",
 		"SELECT DATABASEPROPERTYEX('other', 'Recovery') AS r, COUNT(*) AS n FROM sys.certificates",
 	}
 	for _, title := range []string{"observe", "manager state", "manager copies", "trust"} {
@@ -42,7 +46,9 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 		return s
 	}
 	for _, n := range c.order {
-		n.sql(t, "CREATE LOGIN watcher WITH PASSWORD = 'Watch-Passw0rd'; GRANT VIEW SERVER STATE TO watcher; GRANT VIEW ANY DEFINITION TO watcher")
+		n.sql(t,
+			"CREATE LOGIN watcher WITH PASSWORD = 'Watch-Passw0rd'; GRANT VIEW SERVER STATE TO watcher; "+
+				"GRANT VIEW ANY DEFINITION TO watcher")
 	}
 	type asker struct {
 		n              *vnode
@@ -51,7 +57,12 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	}
 	var askers []*asker
 	for _, n := range c.order {
-		askers = append(askers, &asker{n: n, user: "sa", password: "Passw0rd!", s: logIn(n, "sa", "Passw0rd!")}, &asker{n: n, user: "watcher", password: "Watch-Passw0rd", s: logIn(n, "watcher", "Watch-Passw0rd")})
+		askers = append(askers, &asker{n: n, user: "sa", password: "Passw0rd!", s: logIn(n, "sa", "Passw0rd!")}, &asker{
+			n:        n,
+			user:     "watcher",
+			password: "Watch-Passw0rd",
+			s:        logIn(n, "watcher", "Watch-Passw0rd"),
+		})
 	}
 	ask := func(n *vnode, s *tsql.Session, text string) tsql.Results {
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)

@@ -87,7 +87,12 @@ func (ex *exec) execute(s *parse.ExecStmt) (signal, error) {
 // level makes the execution of a nested level.
 func (ex *exec) level(proc string, vars varScope) (*exec, error) {
 	if ex.depth >= maxProcNesting {
-		return nil, &errs.Error{Msg: *sqltypes.Errf(217, 16, 1, "Maximum stored procedure, function, trigger, or view nesting level exceeded (limit %d).", maxProcNesting), Abort: true}
+		return nil, &errs.Error{
+			Msg: *sqltypes.Errf(217, 16, 1,
+				"Maximum stored procedure, function, trigger, or view nesting level exceeded (limit %d).",
+				maxProcNesting),
+			Abort: true,
+		}
 	}
 	return &exec{s: ex.s, ctx: ex.ctx, out: ex.out, vars: vars, parent: ex, depth: ex.depth + 1, proc: proc}, nil
 }
@@ -173,7 +178,10 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 			end, sig, err := fn(ex, args)
 			ex.inSys--
 			leave()
-			if quit := (*errQuit)(nil); err != nil && !errors.As(err, &quit) && name != "sp_executesql" && len(engine.Messages(err)) < 2 {
+			if quit := (*errQuit)(nil); err != nil &&
+				!errors.As(err, &quit) &&
+				name != "sp_executesql" &&
+				len(engine.Messages(err)) < 2 {
 				// errors name the procedure that raised them
 				se := *errs.Of(err)
 				if se.Proc == "" {
@@ -311,7 +319,10 @@ func (ex *exec) bindArgs(proc string, params []parse.ProcParam, args []param.Arg
 	for i, a := range args {
 		if a.Name == "" {
 			if named {
-				return nil, errs.New(119, 15, 1, "Must pass parameter number %d and subsequent parameters as '@name = value'. After the form '@name = value' has been used, all subsequent parameters must be passed in the form '@name = value'.", i+1)
+				return nil, errs.New(119, 15, 1,
+					"Must pass parameter number %d and subsequent parameters as '@name = value'. "+
+						"After the form '@name = value' has been used, all subsequent parameters must be passed in "+
+						"the form '@name = value'.", i+1)
 			}
 			given[params[i].Name] = a
 			continue
@@ -331,7 +342,8 @@ func (ex *exec) bindArgs(proc string, params []parse.ProcParam, args []param.Arg
 		v := a.Value
 		if !ok || a.Default {
 			if p.Deflt == nil {
-				return nil, errs.New(201, 16, 4, "Procedure or function '%s' expects parameter '%s', which was not supplied.", proc, p.Name)
+				return nil, errs.New(201, 16, 4,
+					"Procedure or function '%s' expects parameter '%s', which was not supplied.", proc, p.Name)
 			}
 			var err error
 			if v, err = ex.scalar(p.Deflt); err != nil {

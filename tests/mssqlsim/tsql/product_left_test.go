@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
-// A person may have made a second group on the same servers. A replica that leaves the operator's group and joins it again must
-// not wait for the databases of the other one.
+// A person may have made a second group on the same servers. A replica that leaves the operator's group and joins it
+// again must not wait for the databases of the other one.
 func TestTheProductLeavesAGroupBesideAnotherOne(t *testing.T) {
 	t.Parallel()
 	c := newVCluster()
@@ -27,7 +27,9 @@ func TestTheProductLeavesAGroupBesideAnotherOne(t *testing.T) {
 	}
 	n.sql(t, `CREATE AVAILABILITY GROUP other WITH (CLUSTER_TYPE = NONE) FOR REPLICA ON N'a'
 WITH (ENDPOINT_URL = N'TCP://a:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = MANUAL, SEEDING_MODE = AUTOMATIC)`)
-	n.sql(t, "CREATE DATABASE theirs; ALTER DATABASE theirs SET RECOVERY FULL; BACKUP DATABASE theirs TO DISK = 'NUL'; ALTER AVAILABILITY GROUP other ADD DATABASE theirs")
+	n.sql(t,
+		"CREATE DATABASE theirs; ALTER DATABASE theirs SET RECOVERY FULL; BACKUP DATABASE theirs TO DISK = 'NUL'; "+
+			"ALTER AVAILABILITY GROUP other ADD DATABASE theirs")
 	n.sql(t, "DROP AVAILABILITY GROUP ag1")
 	n.sql(t, "WAITFOR DELAY '00:01:00'")
 	if rest := left(); rest != 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
-// A person has changed a job or a login in a transaction and forgotten it. The sessions that copy jobs and logins stay open for
-// days: one that waited for that lock would keep the jobs from running after a failover.
+// A person has changed a job or a login in a transaction and forgotten it. The sessions that copy jobs and logins stay
+// open for days: one that waited for that lock would keep the jobs from running after a failover.
 func TestTheProductDoesNotWaitForAForgottenTransaction(t *testing.T) {
 	t.Parallel()
 	for title, change := range map[string]string{
@@ -23,10 +23,12 @@ func TestTheProductDoesNotWaitForAForgottenTransaction(t *testing.T) {
 			n.sql(t, "CREATE LOGIN web WITH PASSWORD = 'Passw0rd!'; EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
 			person := n.sa(t)
 			manager := n.sa(t)
-			if q, err := n.exec(person, tsql.Request{SQL: "BEGIN TRANSACTION; " + change}, time.Minute); err != nil || q.res.Err() != nil {
+			if q, err := n.exec(person, tsql.Request{SQL: "BEGIN TRANSACTION; " + change}, time.Minute); err != nil ||
+				q.res.Err() != nil {
 				t.Fatal(err, q.res.Err())
 			}
-			if q, err := n.exec(manager, tsql.Request{SQL: golden(title)}, time.Minute); err != nil || q.res.Err() != nil {
+			if q, err := n.exec(manager, tsql.Request{SQL: golden(title)}, time.Minute); err != nil ||
+				q.res.Err() != nil {
 				t.Fatal(err, q.res.Err())
 			}
 			q, err := n.exec(manager, tsql.Request{SQL: change}, time.Minute)

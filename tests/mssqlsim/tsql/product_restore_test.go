@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
-// A real server locks a database while it is restored: a reader of its recovery status waits until that has ended, or makes
-// the RESTORE fail. The simulated one answers at once, so the test looks at what was not read.
+// A real server locks a database while it is restored: a reader of its recovery status waits until that has ended, or
+// makes the RESTORE fail. The simulated one answers at once, so the test looks at what was not read.
 func TestTheProductKeepsAwayFromADatabaseThatIsBeingRestored(t *testing.T) {
 	t.Parallel()
 	n := newVCluster().add("a", nil)
@@ -16,9 +16,14 @@ func TestTheProductKeepsAwayFromADatabaseThatIsBeingRestored(t *testing.T) {
 	n.sql(t, "BACKUP DATABASE [app's [db]]] TO DISK = '/app.bak'")
 	for _, restoring := range []bool{false, true} {
 		if restoring {
-			n.sql(t, "DROP DATABASE [app's [db]]]; RESTORE DATABASE [app's [db]]] FROM DISK = '/app.bak' WITH NORECOVERY")
+			n.sql(t,
+				"DROP DATABASE [app's [db]]]; RESTORE DATABASE [app's [db]]] FROM DISK = '/app.bak' WITH NORECOVERY")
 		}
-		for title, column := range map[string]string{"observe": "recovery_fork", "user databases": "family", "database facts": "family"} {
+		for title, column := range map[string]string{
+			"observe":        "recovery_fork",
+			"user databases": "family",
+			"database facts": "family",
+		} {
 			q, err := n.exec(n.sa(t), tsql.Request{SQL: golden(title)}, time.Minute)
 			if err != nil || q.res.Err() != nil {
 				t.Fatal(title, err, q.res.Err())

@@ -36,7 +36,9 @@ func TestTheProductsStatementsAreInTheSubset(t *testing.T) {
 				t.Fatal(err)
 			}
 			// The databases that some of them name.
-			if _, err := n.exec(s, tsql.Request{SQL: "CREATE DATABASE [app's [db]]]; CREATE DATABASE app"}, time.Hour); err != nil {
+			if _, err := n.exec(s, tsql.Request{
+				SQL: "CREATE DATABASE [app's [db]]]; CREATE DATABASE app",
+			}, time.Hour); err != nil {
 				t.Fatal(err)
 			}
 			q, err := n.exec(s, tsql.Request{SQL: text}, time.Hour)

@@ -60,7 +60,14 @@ type builtin struct {
 }
 
 func (fn builtin) bound() bind.Function {
-	return bind.Function{Min: fn.min, Max: fn.max, Type: fn.fixed, Strict: fn.strict, Stable: fn.stable, Eval: func(s bind.Session, a []value) (value, error) { return fn.eval(s.(*exec), a) }}
+	return bind.Function{
+		Min:    fn.min,
+		Max:    fn.max,
+		Type:   fn.fixed,
+		Strict: fn.strict,
+		Stable: fn.stable,
+		Eval:   func(s bind.Session, a []value) (value, error) { return fn.eval(s.(*exec), a) },
+	}
 }
 
 // builtins are the functions by lower-case name; those of schema sys have the prefix "sys.".

@@ -11,7 +11,13 @@ import (
 func (ex *exec) throw(s *parse.ThrowStmt) error {
 	if s.Number == nil {
 		if len(ex.s.caught) == 0 {
-			return &errs.Error{Msg: *sqltypes.Errf(10704, 15, 1, "To rethrow an error, a THROW statement must be used inside a CATCH block. Insert the THROW statement inside a CATCH block, or add error parameters to the THROW statement."), Abort: true}
+			return &errs.Error{
+				Msg: *sqltypes.Errf(10704, 15, 1,
+					"To rethrow an error, a THROW statement must be used inside a CATCH block. "+
+						"Insert the THROW statement inside a CATCH block, or add error parameters to the "+
+						"THROW statement."),
+				Abort: true,
+			}
 		}
 		e := *ex.s.caught[len(ex.s.caught)-1]
 		e.Abort = true
@@ -38,9 +44,14 @@ func (ex *exec) throw(s *parse.ThrowStmt) error {
 		return err
 	}
 	if n.Int64() < 50000 {
-		return errs.New(35100, 16, 10, "Error number %d in the THROW statement is outside the valid range. Specify an error number in the valid range of 50000 to 2147483647.", n.Int64())
+		return errs.New(35100, 16, 10,
+			"Error number %d in the THROW statement is outside the valid range. "+
+				"Specify an error number in the valid range of 50000 to 2147483647.", n.Int64())
 	}
-	return &errs.Error{Msg: sqltypes.Error{Number: int32(n.Int64()), Class: 16, State: uint8(st.Int64()), Message: t}, Abort: true}
+	return &errs.Error{
+		Msg:   sqltypes.Error{Number: int32(n.Int64()), Class: 16, State: uint8(st.Int64()), Message: t},
+		Abort: true,
+	}
 }
 
 // raiserror is RAISERROR.
@@ -92,7 +103,10 @@ func (ex *exec) raiserror(s *parse.RaiseStmt) error {
 			s = &parse.RaiseStmt{Log: s.Log || m.Logged, Nowait: s.Nowait, Seterr: s.Seterr}
 		}
 		if !ok {
-			return errs.New(18054, 16, 1, "Error %d, severity %d, state %d was raised, but no message with that error number was found in sys.messages. If error is larger than 50000, make sure the user-defined message is added using sp_addmessage.", n.Int64(), sev.Int64(), st.Int64())
+			return errs.New(18054, 16, 1,
+				"Error %d, severity %d, state %d was raised, but no message with that error number was found in "+
+					"sys.messages. If error is larger than 50000, make sure the user-defined message is added using "+
+					"sp_addmessage.", n.Int64(), sev.Int64(), st.Int64())
 		}
 	}
 	class := max(min(sev.Int64(), 25), 0)
@@ -103,7 +117,9 @@ func (ex *exec) raiserror(s *parse.RaiseStmt) error {
 	if class > 18 {
 		if err := ex.do(func() error {
 			if ok, _ := ex.in.IsServerRoleMember(ex.s.id, "sysadmin", ""); !ok || !s.Log {
-				return errs.New(2754, 16, 1, "Error severity levels greater than 18 can only be specified by members of the sysadmin role, using the WITH LOG option.")
+				return errs.New(2754, 16, 1,
+					"Error severity levels greater than 18 can only be specified by members of the sysadmin role, "+
+						"using the WITH LOG option.")
 			}
 			return nil
 		}); err != nil {

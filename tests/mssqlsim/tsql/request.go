@@ -147,7 +147,8 @@ func (ex *exec) declareParams(params []parse.ProcParam, vals []Param) error {
 		if ex.vars.get(p.Name) != nil {
 			continue
 		}
-		return errs.New(8178, 16, 1, "The parameterized query '(%s)' expects the parameter '%s', which was not supplied.", p.Name, p.Name)
+		return errs.New(8178, 16, 1,
+			"The parameterized query '(%s)' expects the parameter '%s', which was not supplied.", p.Name, p.Name)
 	}
 	return nil
 }
@@ -193,6 +194,11 @@ func (ex *exec) batchEnd() {
 		return
 	}
 	ex.rollbackAll()
-	ex.message(*sqltypes.Errf(3998, 16, 1, "Uncommittable transaction is detected at the end of the batch. The transaction is rolled back."), 0, "")
+	ex.message(
+		*sqltypes.Errf(3998, 16, 1,
+			"Uncommittable transaction is detected at the end of the batch. The transaction is rolled back."),
+		0,
+		"",
+	)
 	ex.out.Done(Done{Failed: true, Command: cmdOther})
 }

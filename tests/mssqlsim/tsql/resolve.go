@@ -32,7 +32,10 @@ func errObject(o parse.ObjName) error {
 // database resolves the database part of a name; "" is the current one.
 func (ex *exec) database(o parse.ObjName) (engine.DatabaseID, string, error) {
 	if o.Server != "" && !equalName(o.Server, ex.s.server) {
-		return 0, "", errs.Bind(o.Line, 7202, 11, 2, "Could not find server '%s' in sys.servers. Verify that the correct server name was specified. If necessary, execute the stored procedure sp_addlinkedserver to add the server to sys.servers.", o.Server)
+		return 0, "", errs.Bind(o.Line, 7202, 11, 2,
+			"Could not find server '%s' in sys.servers. Verify that the correct server name was specified. "+
+				"If necessary, execute the stored procedure sp_addlinkedserver to add the server to sys.servers.",
+			o.Server)
 	}
 	if o.DB == "" {
 		id, name := ex.in.CurrentDatabase(ex.s.id)
@@ -59,7 +62,13 @@ func (ex *exec) inDatabase(o parse.ObjName, want engine.DatabaseID) (is bool) {
 func (ex *exec) Resolve(o parse.ObjName) (*bind.Object, error) {
 	if strings.HasPrefix(o.Name, "#") {
 		if t := ex.s.temp[strings.ToLower(o.Name)]; t != nil {
-			return &bind.Object{Database: "tempdb", Schema: "dbo", Name: o.Name, Mem: t, Columns: bind.ColumnsOf(t.Def())}, nil
+			return &bind.Object{
+				Database: "tempdb",
+				Schema:   "dbo",
+				Name:     o.Name,
+				Mem:      t,
+				Columns:  bind.ColumnsOf(t.Def()),
+			}, nil
 		}
 		return nil, errObject(o)
 	}
@@ -85,7 +94,14 @@ func (ex *exec) Resolve(o parse.ObjName) (*bind.Object, error) {
 		return nil, err
 	}
 	if t != nil {
-		return &bind.Object{DB: db, Database: dbName, Schema: t.Schema, Name: t.Name, Table: t, Columns: bind.ColumnsOf(t)}, nil
+		return &bind.Object{
+			DB:       db,
+			Database: dbName,
+			Schema:   t.Schema,
+			Name:     t.Name,
+			Table:    t,
+			Columns:  bind.ColumnsOf(t),
+		}, nil
 	}
 	m, err := ex.module(db, schema, o.Name, "V")
 	if err != nil {
@@ -128,5 +144,6 @@ func (ex *exec) allowed(r *bind.Object, permission string) error {
 	if (ex.chain != 0 && ex.in.Chained(ex.chain, r.DB)) || ex.in.DatabasePermitted(ex.s.id, r.DB, id, permission) {
 		return nil
 	}
-	return errs.New(229, 14, 5, "The %s permission was denied on the object '%s', database '%s', schema '%s'.", permission, r.Name, r.Database, r.Schema)
+	return errs.New(229, 14, 5, "The %s permission was denied on the object '%s', database '%s', schema '%s'.",
+		permission, r.Name, r.Database, r.Schema)
 }

@@ -113,7 +113,14 @@ func TestScripts(t *testing.T) {
 			if s := sessions[key]; s != nil {
 				return key, s, nil
 			}
-			s, err := n.login(engine.LoginRequest{User: user, Password: password, Database: arg(d, "db", ""), HostName: "test", AppName: "script", ReadOnlyIntent: has(d, "readonly")})
+			s, err := n.login(engine.LoginRequest{
+				User:           user,
+				Password:       password,
+				Database:       arg(d, "db", ""),
+				HostName:       "test",
+				AppName:        "script",
+				ReadOnlyIntent: has(d, "readonly"),
+			})
 			if err == nil {
 				sessions[key] = s
 			}

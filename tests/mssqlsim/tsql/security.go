@@ -77,27 +77,45 @@ func (ex *exec) executeAs(s *parse.ExecuteAsStmt) error {
 
 // passwordFuncs are the functions of logins and their passwords.
 func passwordFuncs(m map[string]builtin) {
-	m["pwdcompare"] = builtin{min: 2, max: 3, fixed: sqltypes.TInt, strict: true, eval: func(ex *exec, a []value) (value, error) {
-		h, err := sqltypes.Cast(a[1], sqltypes.TVarBinary(256), 0)
-		if err != nil {
-			return h, err
-		}
-		return boolOrNull(ex.in.PasswordMatches(h.Bytes(), funcs.Text(a[0])), true), nil
-	}}
-	m["pwdencrypt"] = builtin{min: 1, max: 1, fixed: sqltypes.TVarBinary(128), strict: true, eval: func(ex *exec, a []value) (value, error) {
-		return sqltypes.NewBinary(ex.in.NewPasswordHash(funcs.Text(a[0]))), nil
-	}}
-	m["loginproperty"] = builtin{min: 2, max: 2, fixed: sqltypes.TVariant, strict: true, eval: func(ex *exec, a []value) (value, error) {
-		switch v := ex.in.LoginProperty(ex.hst, ex.s.id, funcs.Text(a[0]), funcs.Text(a[1])).(type) {
-		case int:
-			return sqltypes.NewInt(int32(v)).AsVariant(), nil
-		case string:
-			return sqltypes.NewNVarChar(v).AsVariant(), nil
-		case []byte:
-			return sqltypes.NewBinary(v).AsVariant(), nil
-		case time.Time:
-			return sqltypes.NewDateTime(v).AsVariant(), nil
-		}
-		return sqltypes.Null(sqltypes.TVariant), nil
-	}}
+	m["pwdcompare"] = builtin{
+		min:    2,
+		max:    3,
+		fixed:  sqltypes.TInt,
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			h, err := sqltypes.Cast(a[1], sqltypes.TVarBinary(256), 0)
+			if err != nil {
+				return h, err
+			}
+			return boolOrNull(ex.in.PasswordMatches(h.Bytes(), funcs.Text(a[0])), true), nil
+		},
+	}
+	m["pwdencrypt"] = builtin{
+		min:    1,
+		max:    1,
+		fixed:  sqltypes.TVarBinary(128),
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			return sqltypes.NewBinary(ex.in.NewPasswordHash(funcs.Text(a[0]))), nil
+		},
+	}
+	m["loginproperty"] = builtin{
+		min:    2,
+		max:    2,
+		fixed:  sqltypes.TVariant,
+		strict: true,
+		eval: func(ex *exec, a []value) (value, error) {
+			switch v := ex.in.LoginProperty(ex.hst, ex.s.id, funcs.Text(a[0]), funcs.Text(a[1])).(type) {
+			case int:
+				return sqltypes.NewInt(int32(v)).AsVariant(), nil
+			case string:
+				return sqltypes.NewNVarChar(v).AsVariant(), nil
+			case []byte:
+				return sqltypes.NewBinary(v).AsVariant(), nil
+			case time.Time:
+				return sqltypes.NewDateTime(v).AsVariant(), nil
+			}
+			return sqltypes.Null(sqltypes.TVariant), nil
+		},
+	}
 }

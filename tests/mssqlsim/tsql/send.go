@@ -19,7 +19,15 @@ func (ex *exec) placed(m sqltypes.Error, line int, proc string) Message {
 	if proc == "" {
 		proc = ex.proc
 	}
-	return Message{Number: m.Number, State: m.State, Class: m.Class, Text: m.Message, Server: ex.s.server, Procedure: proc, Line: line}
+	return Message{
+		Number:    m.Number,
+		State:     m.State,
+		Class:     m.Class,
+		Text:      m.Message,
+		Server:    ex.s.server,
+		Procedure: proc,
+		Line:      line,
+	}
 }
 
 // done ends a statement on the wire.

@@ -110,14 +110,18 @@ func (ex *exec) serverStatement(n *parse.Node) error {
 		return ex.serverDDL(func() error { return ex.in.GrantPermission(ex.hst, id, s.Spec) })
 	case *parse.MasterKeyStmt:
 		if ex.inUserDatabase() && s.Verb == "CREATE" {
-			return ex.triggering("CREATE_MASTER_KEY", func() error { return ex.in.ChangeMasterKey(ex.hst, id, s.Verb, s.Password) })
+			return ex.triggering("CREATE_MASTER_KEY", func() error {
+				return ex.in.ChangeMasterKey(ex.hst, id, s.Verb, s.Password)
+			})
 		}
 		if ex.inUserDatabase() && s.Verb != "OPEN" && s.Verb != "CLOSE" {
 			return inTxn(func() error { return ex.in.ChangeMasterKey(ex.hst, id, s.Verb, s.Password) })
 		}
 		return quick(func() error { return ex.masterKey(s) })
 	case *parse.EncryptionKeyStmt:
-		return ex.triggering(s.Spec.Verb+keyEvent, func() error { return ex.in.ChangeEncryptionKey(ex.hst, id, s.Spec) })
+		return ex.triggering(s.Spec.Verb+keyEvent, func() error {
+			return ex.in.ChangeEncryptionKey(ex.hst, id, s.Spec)
+		})
 	case *parse.ProtectKeyStmt:
 		return quick(func() error { return ex.in.ProtectPrivateKey(ex.hst, id, s.Name, s.ByPassword) })
 	case *parse.CreateCertStmt:
@@ -217,7 +221,9 @@ func (ex *exec) alterDatabase(s *parse.AlterDatabaseStmt) error {
 		}
 		if s.Nothing && s.Opts == (engine.DatabaseOptions{}) {
 			if _, ok := ex.in.LookupDatabase(name); !ok {
-				return 0, errs.New(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
+				return 0, errs.New(5011, 14, 5,
+					"User does not have permission to alter database '%s', the database does not exist, "+
+						"or the database is not in a state that allows access checks.", name)
 			}
 			return 0, nil
 		}
@@ -240,7 +246,12 @@ func (ex *exec) kill(s *parse.KillStmt) error {
 func (ex *exec) dbcc(s *parse.DBCCStmt) error {
 	finished := func() {
 		if !s.Quiet {
-			ex.message(*sqltypes.Errf(2528, 0, 1, "DBCC execution completed. If DBCC printed error messages, contact your system administrator."), 0, "")
+			ex.message(
+				*sqltypes.Errf(2528, 0, 1,
+					"DBCC execution completed. If DBCC printed error messages, contact your system administrator."),
+				0,
+				"",
+			)
 		}
 	}
 	switch s.Verb {
@@ -264,7 +275,8 @@ func (ex *exec) dbcc(s *parse.DBCCStmt) error {
 	case "CHECKIDENT":
 		return ex.checkIdent(s)
 	}
-	return errs.New(2526, 16, 3, "Incorrect DBCC statement. Check the documentation for the correct DBCC syntax and options.")
+	return errs.New(2526, 16, 3,
+		"Incorrect DBCC statement. Check the documentation for the correct DBCC syntax and options.")
 }
 
 func (ex *exec) checkIdent(s *parse.DBCCStmt) error {
@@ -281,12 +293,14 @@ func (ex *exec) checkIdent(s *parse.DBCCStmt) error {
 	}
 	o, ok := parse.SplitName(name)
 	if !ok {
-		return errs.New(2501, 16, 45, "Cannot find a table or object with the name \"%s\". Check the system catalog.", name)
+		return errs.New(2501, 16, 45, "Cannot find a table or object with the name \"%s\". Check the system catalog.",
+			name)
 	}
 	return ex.do(func() error {
 		_, st, err := ex.writeTarget(&parse.TableName{Obj: o}, "ALTER")
 		if err != nil {
-			return errs.New(2501, 16, 45, "Cannot find a table or object with the name \"%s\". Check the system catalog.", name)
+			return errs.New(2501, 16, 45,
+				"Cannot find a table or object with the name \"%s\". Check the system catalog.", name)
 		}
 		st.SetIdentity(wholeNumber(v))
 		return nil

@@ -76,8 +76,12 @@ type options struct {
 // defaultOptions are those of a new session where the server's "user options" have these bits.
 func defaultOptions(user int64) options {
 	return options{
-		quotedIdent: true, lockTimeout: -1, isolation: "READ COMMITTED", language: "us_english",
-		nocount: user&512 != 0, xactAbort: user&16384 != 0,
+		quotedIdent: true,
+		lockTimeout: -1,
+		isolation:   "READ COMMITTED",
+		language:    "us_english",
+		nocount:     user&512 != 0,
+		xactAbort:   user&16384 != 0,
 	}
 }
 
@@ -123,11 +127,23 @@ var sharedCache = parse.NewCache(2048)
 
 // NewSession logs in. A refused login is an error that engine.Messages can take apart (18456, 4060 …).
 func NewSession(host engine.Host, login engine.LoginRequest) (*Session, error) {
-	return openSession(host, login, func(now time.Time, in *engine.Instance) (engine.SessionID, error) { return in.Login(now, login) })
+	return openSession(host, login, func(now time.Time, in *engine.Instance) (engine.SessionID, error) {
+		return in.Login(now, login)
+	})
 }
 
-func openSession(host engine.Host, login engine.LoginRequest, open func(time.Time, *engine.Instance) (engine.SessionID, error)) (*Session, error) {
-	s := &Session{host: host, login: login, cache: sharedCache, temp: map[string]*memtable.Table{}, identity: sqltypes.Null(sqltypes.TNumeric(38, 0))}
+func openSession(
+	host engine.Host,
+	login engine.LoginRequest,
+	open func(time.Time, *engine.Instance) (engine.SessionID, error),
+) (*Session, error) {
+	s := &Session{
+		host:     host,
+		login:    login,
+		cache:    sharedCache,
+		temp:     map[string]*memtable.Table{},
+		identity: sqltypes.Null(sqltypes.TNumeric(38, 0)),
+	}
 	var err error
 	host.Do(func(now time.Time, in *engine.Instance) {
 		s.id, err = open(now, in)

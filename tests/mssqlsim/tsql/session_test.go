@@ -26,7 +26,9 @@ func TestAnAttentionEndsABlockedCommitAndLeavesTheConnectionUsable(t *testing.T)
 	c.readings.UnmetWaits = true
 	newGroup(t, c, "a", "b", "c")
 	a := c.nodes["a"]
-	a.sql(t, "USE shop; CREATE TABLE t (id int PRIMARY KEY); USE master; ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)")
+	a.sql(t,
+		"USE shop; CREATE TABLE t (id int PRIMARY KEY); USE master; "+
+			"ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)")
 	c.cut["b"], c.cut["c"] = true, true
 	c.pass(c.now.Add(30*time.Second), func() bool { return false })
 	s := a.sa(t)
@@ -64,7 +66,9 @@ func TestAnAttentionEndsWaitforAndALongQuery(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	var res tsql.Results
-	if err := s.Execute(ctx, "SELECT COUNT(*) FROM sys.all_columns a, sys.all_columns b, sys.all_columns c, sys.all_columns d", nil, &res); !errors.Is(err, context.Canceled) {
+	if err := s.Execute(ctx,
+		"SELECT COUNT(*) FROM sys.all_columns a, sys.all_columns b, sys.all_columns c, sys.all_columns d",
+		nil, &res); !errors.Is(err, context.Canceled) {
 		t.Errorf("long query: %v", err)
 	}
 }
@@ -106,7 +110,8 @@ func TestATemporaryTableShowsItsNewColumn(t *testing.T) {
 		}
 		return len(q.res.Sets[0].Columns)
 	}
-	if before, after := columns("CREATE TABLE #t (a int); EXEC ('SELECT * FROM #t')"), columns("ALTER TABLE #t ADD b int; EXEC ('SELECT * FROM #t')"); before != 1 || after != 2 {
+	if before, after := columns("CREATE TABLE #t (a int); EXEC ('SELECT * FROM #t')"),
+		columns("ALTER TABLE #t ADD b int; EXEC ('SELECT * FROM #t')"); before != 1 || after != 2 {
 		t.Errorf("%d columns before, %d after", before, after)
 	}
 }
@@ -155,10 +160,13 @@ func TestLockTimeoutIs1222(t *testing.T) {
 	n.sql(t, "USE d; CREATE TABLE x (id int)")
 	s1 := n.sa(t)
 	s2 := n.sa(t)
-	if q, err := n.exec(s1, tsql.Request{SQL: "BEGIN TRAN; INSERT d.dbo.x VALUES (1)"}, time.Minute); err != nil || q.res.Err() != nil {
+	if q, err := n.exec(s1, tsql.Request{SQL: "BEGIN TRAN; INSERT d.dbo.x VALUES (1)"}, time.Minute); err != nil ||
+		q.res.Err() != nil {
 		t.Fatal(err, q.res.Err())
 	}
-	q, err := n.exec(s2, tsql.Request{SQL: "SET LOCK_TIMEOUT 0; INSERT d.dbo.x VALUES (2); SELECT COUNT(*) FROM d.dbo.x"}, time.Minute)
+	q, err := n.exec(s2, tsql.Request{
+		SQL: "SET LOCK_TIMEOUT 0; INSERT d.dbo.x VALUES (2); SELECT COUNT(*) FROM d.dbo.x",
+	}, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,13 +178,17 @@ func TestLockTimeoutIs1222(t *testing.T) {
 	}
 	before := c.now
 	q, err = n.exec(s2, tsql.Request{SQL: "SET LOCK_TIMEOUT 2000; INSERT d.dbo.x VALUES (2)"}, time.Minute)
-	if m := (tsql.Message{}); err != nil || !errors.As(q.res.Err(), &m) || m.Number != 1222 || c.now.Sub(before) != 2*time.Second {
+	if m := (tsql.Message{}); err != nil ||
+		!errors.As(q.res.Err(), &m) ||
+		m.Number != 1222 ||
+		c.now.Sub(before) != 2*time.Second {
 		t.Errorf("after %v: %v %v, want 1222 after 2s", c.now.Sub(before), err, q.res.Err())
 	}
 	if q, err = n.exec(s1, tsql.Request{SQL: "COMMIT"}, time.Minute); err != nil || q.res.Err() != nil {
 		t.Fatal(err, q.res.Err())
 	}
-	if q, err = n.exec(s2, tsql.Request{SQL: "INSERT d.dbo.x VALUES (2)"}, time.Minute); err != nil || q.res.Err() != nil {
+	if q, err = n.exec(s2, tsql.Request{SQL: "INSERT d.dbo.x VALUES (2)"}, time.Minute); err != nil ||
+		q.res.Err() != nil {
 		t.Errorf("the lock is free, but: %v %v", err, q.res.Err())
 	}
 }
@@ -194,13 +206,16 @@ func TestResetClearsWhatALoginDoesNotHave(t *testing.T) {
 		}
 		return &q.res
 	}
-	run("USE tempdb; CREATE TABLE #x (a int); SET XACT_ABORT ON; BEGIN TRAN; EXEC sp_set_session_context N'external_cluster', N'yes'")
+	run("USE tempdb; CREATE TABLE #x (a int); SET XACT_ABORT ON; BEGIN TRAN; " +
+		"EXEC sp_set_session_context N'external_cluster', N'yes'")
 	if err := s.Reset(t.Context(), false); err != nil {
 		t.Fatal(err)
 	}
-	r := run("SELECT DB_NAME(), @@TRANCOUNT, OBJECT_ID('tempdb..#x'), SESSION_CONTEXT(N'external_cluster'), @@OPTIONS & 16384")
+	r := run("SELECT DB_NAME(), @@TRANCOUNT, OBJECT_ID('tempdb..#x'), SESSION_CONTEXT(N'external_cluster'), " +
+		"@@OPTIONS & 16384")
 	row := r.Sets[0].Rows[0]
-	if got := row[0].Text() + "/" + row[1].Format() + "/" + row[2].Format() + "/" + row[3].Format() + "/" + row[4].Format(); got != "master/0/NULL/NULL/0" {
+	if got := row[0].Text() + "/" + row[1].Format() + "/" + row[2].Format() + "/" + row[3].Format() + "/" +
+		row[4].Format(); got != "master/0/NULL/NULL/0" {
 		t.Errorf("after the reset: %s", got)
 	}
 }
@@ -210,11 +225,17 @@ func TestAProcedureCallReturnsOutputsAndStatus(t *testing.T) {
 	c := newVCluster()
 	n := c.add("a", nil)
 	n.sql(t, "CREATE DATABASE d")
-	n.sql(t, "USE d; EXEC('CREATE PROCEDURE p @a int, @b nvarchar(10) OUTPUT AS SET @b = CONCAT(N''got '', @a); SELECT @a AS a; RETURN 7')")
+	n.sql(t,
+		"USE d; EXEC('CREATE PROCEDURE p @a int, @b nvarchar(10) OUTPUT AS SET @b = CONCAT(N''got '', @a); "+
+			"SELECT @a AS a; RETURN 7')")
 	s := n.sa(t)
-	q, err := n.exec(s, tsql.Request{Proc: "d.dbo.p", Params: []tsql.Param{
-		{Name: "@a", Value: sqltypes.NewInt(5)}, {Name: "@b", Value: sqltypes.Null(sqltypes.TNVarChar(10)), Output: true},
-	}}, time.Minute)
+	q, err := n.exec(s, tsql.Request{
+		Proc: "d.dbo.p",
+		Params: []tsql.Param{
+			{Name: "@a", Value: sqltypes.NewInt(5)},
+			{Name: "@b", Value: sqltypes.Null(sqltypes.TNVarChar(10)), Output: true},
+		},
+	}, time.Minute)
 	if err != nil || q.err != nil || q.res.Err() != nil {
 		t.Fatal(err, q.err, q.res.Err())
 	}
@@ -225,9 +246,13 @@ func TestAProcedureCallReturnsOutputsAndStatus(t *testing.T) {
 	if !last.Proc || q.res.Dones[0].Proc || !q.res.Dones[0].InProc {
 		t.Errorf("dones %+v", q.res.Dones)
 	}
-	q, err = n.exec(s, tsql.Request{SQL: "SET @o = @i * 2", Declaration: "@i int, @o int OUTPUT", Params: []tsql.Param{
-		{Name: "@i", Value: sqltypes.NewInt(4)}, {Name: "@o", Value: sqltypes.Null(sqltypes.TInt), Output: true},
-	}}, time.Minute)
+	q, err = n.exec(s, tsql.Request{
+		SQL:         "SET @o = @i * 2",
+		Declaration: "@i int, @o int OUTPUT",
+		Params: []tsql.Param{
+			{Name: "@i", Value: sqltypes.NewInt(4)}, {Name: "@o", Value: sqltypes.Null(sqltypes.TInt), Output: true},
+		},
+	}, time.Minute)
 	if err != nil || q.res.Err() != nil || q.res.Outputs["@o"].Int64() != 8 {
 		t.Errorf("sp_executesql: %v %v %v", err, q.res.Err(), q.res.Outputs)
 	}
@@ -248,11 +273,18 @@ func TestAFailoverEndsTheConnectionsInsideTheDatabase(t *testing.T) {
 	if q, err := a.exec(inside, tsql.Request{SQL: "USE shop"}, time.Minute); err != nil || q.res.Err() != nil {
 		t.Fatal(err, q.res.Err())
 	}
-	b.sql(t, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP ag1 FAILOVER; WAITFOR DELAY '00:00:10'")
-	if q, err := a.exec(inside, tsql.Request{SQL: "SELECT 1"}, time.Minute); err == nil && !errors.Is(q.err, tsql.ErrBroken) {
+	b.sql(t,
+		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP ag1 "+
+			"FAILOVER; WAITFOR DELAY '00:00:10'")
+	if q, err := a.exec(inside, tsql.Request{SQL: "SELECT 1"}, time.Minute); err == nil &&
+		!errors.Is(q.err, tsql.ErrBroken) {
 		t.Errorf("the connection inside the database lives: %v", q.err)
 	}
-	if q, err := a.exec(outside, tsql.Request{SQL: "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1"}, time.Minute); err != nil || q.err != nil || q.res.Sets[0].Rows[0][0].Text() != "SECONDARY" {
+	if q, err := a.exec(
+		outside,
+		tsql.Request{SQL: "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1"},
+		time.Minute,
+	); err != nil || q.err != nil || q.res.Sets[0].Rows[0][0].Text() != "SECONDARY" {
 		t.Errorf("the connection in master: %v %v %+v", err, q.err, q.res)
 	}
 }

@@ -252,6 +252,11 @@ func (ex *exec) use(db string) error {
 	}); err != nil {
 		return err
 	}
-	ex.message(sqltypes.Error{Number: 5701, Class: 0, State: 1, Message: "Changed database context to '" + name + "'."}, 0, "")
+	ex.message(sqltypes.Error{
+		Number:  5701,
+		Class:   0,
+		State:   1,
+		Message: "Changed database context to '" + name + "'.",
+	}, 0, "")
 	return nil
 }

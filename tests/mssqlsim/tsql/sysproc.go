@@ -102,17 +102,20 @@ func systemProcedure(schema, name string) sysProc {
 func (ex *exec) spExecuteSQL(args []param.Arg) (callEnd, signal, error) {
 	end := callEnd{outputs: map[string]value{}}
 	if len(args) == 0 {
-		return end, sigNone, errs.New(201, 16, 10, "Procedure or function 'sp_executesql' expects parameter '@statement', which was not supplied.")
+		return end, sigNone, errs.New(201, 16, 10,
+			"Procedure or function 'sp_executesql' expects parameter '@statement', which was not supplied.")
 	}
 	stmt := args[0]
 	rest := args[1:]
 	if !stmt.Value.Type().IsUnicode() && !stmt.Value.IsNull() {
-		return end, sigNone, errs.New(214, 16, 2, "Procedure expects parameter '@statement' of type 'ntext/nchar/nvarchar'.")
+		return end, sigNone, errs.New(214, 16, 2,
+			"Procedure expects parameter '@statement' of type 'ntext/nchar/nvarchar'.")
 	}
 	vars := varScope{}
 	if len(rest) > 0 {
 		if !rest[0].Value.Type().IsUnicode() && !rest[0].Value.IsNull() {
-			return end, sigNone, errs.New(214, 16, 3, "Procedure expects parameter '@params' of type 'ntext/nchar/nvarchar'.")
+			return end, sigNone, errs.New(214, 16, 3,
+				"Procedure expects parameter '@params' of type 'ntext/nchar/nvarchar'.")
 		}
 		params, err := parse.Declaration(rest[0].Value.Text())
 		if err != nil {
@@ -146,12 +149,15 @@ func (ex *exec) spSetSessionContext(args []param.Arg) error {
 	}
 	switch key := a.Text(0); {
 	case a[0].Default || a[0].Value.IsNull() || key == "":
-		return errs.New(225, 16, 1, "The parameters supplied for the procedure \"sp_set_session_context\" are not valid.")
+		return errs.New(225, 16, 1,
+			"The parameters supplied for the procedure \"sp_set_session_context\" are not valid.")
 	case sqltypes.TextLen(key) > 128:
-		return errs.New(15666, 16, 1, "Cannot set key '%s' in the session context. The size of the key cannot exceed 256 bytes.", key)
+		return errs.New(15666, 16, 1,
+			"Cannot set key '%s' in the session context. The size of the key cannot exceed 256 bytes.", key)
 	}
 	if a[1].Default {
-		return errs.New(201, 16, 4, "Procedure or function 'sp_set_session_context' expects parameter '@value', which was not supplied.")
+		return errs.New(201, 16, 4,
+			"Procedure or function 'sp_set_session_context' expects parameter '@value', which was not supplied.")
 	}
 	ro, err := a.Int(2, 0)
 	if err != nil {
@@ -203,12 +209,16 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 		return err
 	}
 	if interval < 0 || (interval > 0 && interval < 5) {
-		return errs.New(15600, 15, 1, "An invalid parameter or option was specified for procedure 'sp_server_diagnostics'.")
+		return errs.New(15600, 15, 1,
+			"An invalid parameter or option was specified for procedure 'sp_server_diagnostics'.")
 	}
 	cols := []Column{
-		{Name: "create_time", Type: sqltypes.TDateTime}, {Name: "component_type", Type: sqltypes.TSysName},
-		{Name: "component_name", Type: sqltypes.TSysName}, {Name: "state", Type: sqltypes.TInt},
-		{Name: "state_desc", Type: sqltypes.TSysName}, {Name: "data", Type: sqltypes.TVarCharMax, Nullable: true},
+		{Name: "create_time", Type: sqltypes.TDateTime},
+		{Name: "component_type", Type: sqltypes.TSysName},
+		{Name: "component_name", Type: sqltypes.TSysName},
+		{Name: "state", Type: sqltypes.TInt},
+		{Name: "state_desc", Type: sqltypes.TSysName},
+		{Name: "data", Type: sqltypes.TVarCharMax, Nullable: true},
 	}
 	// the right is checked before the wait
 	if err := ex.do(func() error {
@@ -227,8 +237,12 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 			l, err := ex.in.Diagnostics(ex.hst, ex.s.id)
 			for _, d := range l {
 				rows = append(rows, engine.Row{
-					sqltypes.NewDateTime(d.CreateTime), sqltypes.NewSysName(d.ComponentType), sqltypes.NewSysName(d.ComponentName),
-					sqltypes.NewInt(int32(d.State)), sqltypes.NewSysName(d.StateDesc), sqltypes.NewText(sqltypes.TVarCharMax, d.Data),
+					sqltypes.NewDateTime(d.CreateTime),
+					sqltypes.NewSysName(d.ComponentType),
+					sqltypes.NewSysName(d.ComponentName),
+					sqltypes.NewInt(int32(d.State)),
+					sqltypes.NewSysName(d.StateDesc),
+					sqltypes.NewText(sqltypes.TVarCharMax, d.Data),
 				})
 			}
 			return err
@@ -257,7 +271,11 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
-	cols := []Column{{Name: "LogDate", Type: sqltypes.TDateTime, Nullable: true}, {Name: "ProcessInfo", Type: sqltypes.TNVarChar(12), Nullable: true}, {Name: "Text", Type: sqltypes.TNVarChar(3999), Nullable: true}}
+	cols := []Column{
+		{Name: "LogDate", Type: sqltypes.TDateTime, Nullable: true},
+		{Name: "ProcessInfo", Type: sqltypes.TNVarChar(12), Nullable: true},
+		{Name: "Text", Type: sqltypes.TNVarChar(3999), Nullable: true},
+	}
 	if typ != 1 {
 		// no agent log
 		ex.rowsOut(cols, nil)
@@ -308,7 +326,10 @@ func (ex *exec) fault(args []param.Arg) error {
 		case a.Name == "@kind" || (a.Name == "" && i == 0):
 			kind = text
 		case a.Name == "":
-			return errs.New(119, 15, 1, "Must pass parameter number %d and subsequent parameters as '@name = value'. After the form '@name = value' has been used, all subsequent parameters must be passed in the form '@name = value'.", i+1)
+			return errs.New(119, 15, 1,
+				"Must pass parameter number %d and subsequent parameters as '@name = value'. "+
+					"After the form '@name = value' has been used, all subsequent parameters must be passed in the "+
+					"form '@name = value'.", i+1)
 		default:
 			rest[strings.TrimPrefix(a.Name, "@")] = text
 		}
@@ -331,7 +352,14 @@ func (ex *exec) load(args []param.Arg) error {
 		}
 	}
 	return ex.do(func() error {
-		return ex.in.Load(ex.hst, ex.s.id, engine.LoadSpec{Database: a.Text(0), Rate: n[0], Seconds: n[1], Open: n[2] != 0, Modifies: n[3], Every: n[4]})
+		return ex.in.Load(ex.hst, ex.s.id, engine.LoadSpec{
+			Database: a.Text(0),
+			Rate:     n[0],
+			Seconds:  n[1],
+			Open:     n[2] != 0,
+			Modifies: n[3],
+			Every:    n[4],
+		})
 	})
 }
 
@@ -340,9 +368,15 @@ func (ex *exec) spWho(args []param.Arg) error {
 		return errs.New(8144, 16, 2, "Procedure or function sp_who has too many arguments specified.")
 	}
 	cols := []Column{
-		{Name: "spid", Type: sqltypes.TSmallInt}, {Name: "ecid", Type: sqltypes.TSmallInt}, {Name: "status", Type: sqltypes.TNVarChar(30)},
-		{Name: "loginame", Type: sqltypes.TNVarChar(128)}, {Name: "hostname", Type: sqltypes.TNVarChar(128)}, {Name: "blk", Type: sqltypes.TVarChar(5)},
-		{Name: "dbname", Type: sqltypes.TNVarChar(128), Nullable: true}, {Name: "cmd", Type: sqltypes.TNVarChar(26)}, {Name: "request_id", Type: sqltypes.TInt},
+		{Name: "spid", Type: sqltypes.TSmallInt},
+		{Name: "ecid", Type: sqltypes.TSmallInt},
+		{Name: "status", Type: sqltypes.TNVarChar(30)},
+		{Name: "loginame", Type: sqltypes.TNVarChar(128)},
+		{Name: "hostname", Type: sqltypes.TNVarChar(128)},
+		{Name: "blk", Type: sqltypes.TVarChar(5)},
+		{Name: "dbname", Type: sqltypes.TNVarChar(128), Nullable: true},
+		{Name: "cmd", Type: sqltypes.TNVarChar(26)},
+		{Name: "request_id", Type: sqltypes.TInt},
 	}
 	var rows []engine.Row
 	if err := ex.do(func() error {
@@ -356,7 +390,10 @@ func (ex *exec) spWho(args []param.Arg) error {
 		}
 		for _, s := range l {
 			rows = append(rows, engine.Row{
-				sqltypes.NewSmallInt(int16(s.ID)), sqltypes.NewSmallInt(0), sqltypes.NewNVarChar(s.Status), sqltypes.NewNVarChar(s.Login),
+				sqltypes.NewSmallInt(int16(s.ID)),
+				sqltypes.NewSmallInt(0),
+				sqltypes.NewNVarChar(s.Status),
+				sqltypes.NewNVarChar(s.Login),
 				sqltypes.NewNVarChar(s.HostName), sqltypes.NewVarChar("0"), sqltypes.NewNVarChar(names[s.DatabaseID]),
 				sqltypes.NewNVarChar("AWAITING COMMAND"), sqltypes.NewInt(0),
 			})

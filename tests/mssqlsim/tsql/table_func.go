@@ -15,13 +15,25 @@ import (
 func (*exec) TableFunction(schema, name string) (bind.TableFunction, bool) {
 	switch {
 	case schema == "" && name == "string_split":
-		return bind.TableFunction{Min: 2, Max: 3, Columns: []Column{{Name: "value", Type: sqltypes.TNVarCharMax, Nullable: true}}, Rows: stringSplit}, true
+		return bind.TableFunction{
+			Min:     2,
+			Max:     3,
+			Columns: []Column{{Name: "value", Type: sqltypes.TNVarCharMax, Nullable: true}},
+			Rows:    stringSplit,
+		}, true
 	case schema == "sys" && name == "dm_exec_sql_text":
-		return bind.TableFunction{Min: 1, Max: 1, Columns: []Column{
-			{Name: "dbid", Type: sqltypes.TSmallInt, Nullable: true}, {Name: "objectid", Type: sqltypes.TInt, Nullable: true},
-			{Name: "number", Type: sqltypes.TSmallInt, Nullable: true}, {Name: "encrypted", Type: sqltypes.TBit},
-			{Name: "text", Type: sqltypes.TNVarCharMax, Nullable: true},
-		}, Rows: sqlText}, true
+		return bind.TableFunction{
+			Min: 1,
+			Max: 1,
+			Columns: []Column{
+				{Name: "dbid", Type: sqltypes.TSmallInt, Nullable: true},
+				{Name: "objectid", Type: sqltypes.TInt, Nullable: true},
+				{Name: "number", Type: sqltypes.TSmallInt, Nullable: true},
+				{Name: "encrypted", Type: sqltypes.TBit},
+				{Name: "text", Type: sqltypes.TNVarCharMax, Nullable: true},
+			},
+			Rows: sqlText,
+		}, true
 	case schema == "sys" && name == "dm_db_log_stats":
 		columns, _ := views.LogStats(nil)
 		return bind.TableFunction{Min: 1, Max: 1, Columns: columns, Rows: logStats}, true
@@ -85,7 +97,8 @@ func fileStats(s bind.Session, a []value) ([]engine.Row, error) {
 	}
 	stats, err := ex.in.FileStats(ex.hst, ex.s.id)
 	_, rows := views.FileStats(slices.DeleteFunc(stats, func(r engine.FileStatsRow) bool {
-		return (!db.IsNull() && db.Int64() != int64(r.DatabaseID)) || (!file.IsNull() && file.Int64() != int64(r.FileID))
+		return (!db.IsNull() && db.Int64() != int64(r.DatabaseID)) ||
+			(!file.IsNull() && file.Int64() != int64(r.FileID))
 	}))
 	return rows, err
 }

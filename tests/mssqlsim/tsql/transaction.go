@@ -157,17 +157,21 @@ func (ex *exec) setIdentityInsert(s *parse.SetOptStmt) error {
 	return ex.do(func() error {
 		r, err := ex.Resolve(parse.ObjName{DB: s.Names[1], Schema: s.Names[2], Name: s.Names[3]})
 		if err != nil {
-			return errs.New(1088, 16, 11, "Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Names[3])
+			return errs.New(1088, 16, 11,
+				"Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Names[3])
 		}
 		if (r.Table == nil && r.Mem == nil) || (r.Table != nil && memtable.IdentityColumn(r.Table) < 0) {
-			return errs.New(8106, 16, 1, "Table '%s' does not have the identity property. Cannot perform SET operation.", s.Names[3])
+			return errs.New(8106, 16, 1,
+				"Table '%s' does not have the identity property. Cannot perform SET operation.", s.Names[3])
 		}
 		if s.Value != "ON" {
 			ex.s.opts.identityIns = ""
 			return nil
 		}
 		if old := ex.s.opts.identityIns; old != "" && old != tableKey(r) {
-			return errs.New(8107, 16, 1, "IDENTITY_INSERT is already ON for table '%s'. Cannot perform SET operation for table '%s'.", strings.ReplaceAll(old, "\x00", "."), s.Names[3])
+			return errs.New(8107, 16, 1,
+				"IDENTITY_INSERT is already ON for table '%s'. Cannot perform SET operation for table '%s'.",
+				strings.ReplaceAll(old, "\x00", "."), s.Names[3])
 		}
 		ex.s.opts.identityIns = tableKey(r)
 		return nil

@@ -8,14 +8,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql/parse"
 )
 
-// triggerEvents are the events that a DDL trigger of a database can have here. A trigger for ALTER_AUTHORIZATION_DATABASE
-// is listed, but never run: the operator does not send that statement to a database that has one.
-var triggerEvents = []string{"CREATE_USER", "ALTER_USER", "DROP_USER", "ADD_ROLE_MEMBER", "DROP_ROLE_MEMBER", "CREATE_MASTER_KEY", "ALTER_AUTHORIZATION_DATABASE"}
+// triggerEvents are the events that a DDL trigger of a database can have here. A trigger for
+// ALTER_AUTHORIZATION_DATABASE is listed, but never run: the operator does not send that statement to a
+// database that has one.
+var triggerEvents = []string{
+	"CREATE_USER", "ALTER_USER", "DROP_USER", "ADD_ROLE_MEMBER", "DROP_ROLE_MEMBER", "CREATE_MASTER_KEY",
+	"ALTER_AUTHORIZATION_DATABASE",
+}
 
 // createTrigger stores a DDL trigger of the current database. It belongs to no schema.
 func (ex *exec) createTrigger(s *parse.CreateTriggerStmt) error {
 	for _, event := range s.Events {
-		if !slices.Contains(triggerEvents, event) && !slices.Contains([]string{"CREATE" + keyEvent, "ALTER" + keyEvent, "DROP" + keyEvent}, event) {
+		if !slices.Contains(triggerEvents, event) &&
+			!slices.Contains([]string{"CREATE" + keyEvent, "ALTER" + keyEvent, "DROP" + keyEvent}, event) {
 			return errUnsupported("A trigger for " + event)
 		}
 	}
@@ -24,7 +29,12 @@ func (ex *exec) createTrigger(s *parse.CreateTriggerStmt) error {
 		if !ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER") {
 			return errs.New(2104, 14, 1, "Cannot create the trigger '%s', because you do not have permission.", s.Name)
 		}
-		_, err := ex.in.PutModule(ex.hst, ex.s.id, db, engine.Module{Name: s.Name, Type: engine.DatabaseTrigger, Text: s.Text, Events: s.Events})
+		_, err := ex.in.PutModule(ex.hst, ex.s.id, db, engine.Module{
+			Name:   s.Name,
+			Type:   engine.DatabaseTrigger,
+			Text:   s.Text,
+			Events: s.Events,
+		})
 		return err
 	})
 }
@@ -48,8 +58,8 @@ func (ex *exec) dropTrigger(s *parse.DropObjectStmt, o parse.ObjName) error {
 	return errDrop("trigger", o.Name)
 }
 
-// triggering runs a change of the current database, and then the triggers of its event: in the transaction of the change,
-// and with the rights of whoever has caused it.
+// triggering runs a change of the current database, and then the triggers of its event: in the transaction of the
+// change, and with the rights of whoever has caused it.
 func (ex *exec) triggering(event string, change func() error) error {
 	triggers, err := ex.triggersOf(event)
 	if err != nil {

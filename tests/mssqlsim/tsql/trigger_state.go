@@ -26,7 +26,8 @@ func (ex *exec) switchTrigger(s *parse.SwitchTriggerStmt) error {
 			}
 		}
 		if !permitted || !found {
-			return errs.New(1088, 16, 119, "Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Name)
+			return errs.New(1088, 16, 119,
+				"Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Name)
 		}
 		return nil
 	})

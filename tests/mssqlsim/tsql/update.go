@@ -59,7 +59,8 @@ func (ex *exec) topOf(x parse.Expr) (int64, error) {
 		v, err = sqltypes.Cast(v, sqltypes.TBigInt, 0)
 	}
 	if err == nil && v.Int64() < 0 {
-		err = errs.New(1060, 15, 1, "The number of rows provided for a TOP or FETCH clauses row count parameter must be an integer.")
+		err = errs.New(1060, 15, 1,
+			"The number of rows provided for a TOP or FETCH clauses row count parameter must be an integer.")
 	}
 	return v.Int64(), err
 }
@@ -68,7 +69,9 @@ func (ex *exec) update(s *parse.UpdateStmt) error {
 	n := int64(0)
 	var out *outputRows
 	target := realTarget(s.Target, s.From)
-	if t, ok := target.(*parse.TableName); ok && equalName(t.Obj.Name, "sysjobsteps") && ex.inDatabase(t.Obj, engine.MSDBID) {
+	if t, ok := target.(*parse.TableName); ok &&
+		equalName(t.Obj.Name, "sysjobsteps") &&
+		ex.inDatabase(t.Obj, engine.MSDBID) {
 		return ex.updateSteps(s, t)
 	}
 	err := ex.write(target, "UPDATE", func(r *bind.Object, st store) error {
@@ -96,7 +99,12 @@ func (ex *exec) update(s *parse.UpdateStmt) error {
 				}
 				for _, o := range sets[:i] {
 					if o.col == at {
-						return errs.Bind(c.Line, 264, 16, 1, "The column name '%s' is specified more than once in the SET clause or column list of an INSERT. A column cannot be assigned more than one value in the same clause. Modify the clause to make sure that a column is updated only once. If this statement updates or inserts columns into a view, column aliasing can conceal the duplication in your code.", c.Col)
+						return errs.Bind(c.Line, 264, 16, 1,
+							"The column name '%s' is specified more than once in the SET clause or column list of an "+
+								"INSERT. A column cannot be assigned more than one value in the same clause. "+
+								"Modify the clause to make sure that a column is updated only once. "+
+								"If this statement updates or inserts columns into a view, "+
+								"column aliasing can conceal the duplication in your code.", c.Col)
 					}
 				}
 				sets[i].col = at
@@ -142,7 +150,9 @@ func (ex *exec) update(s *parse.UpdateStmt) error {
 					}
 					if row[c.col], err = storeValue(t, &t.Columns[c.col], v); err != nil {
 						if se := errs.Of(err); se.Msg.Number == 515 {
-							return errs.New(515, 16, 2, "Cannot insert the value NULL into column '%s', table '%s'; column does not allow nulls. UPDATE fails.", t.Columns[c.col].Name, t.Name)
+							return errs.New(515, 16, 2,
+								"Cannot insert the value NULL into column '%s', table '%s'; "+
+									"column does not allow nulls. UPDATE fails.", t.Columns[c.col].Name, t.Name)
 						}
 						return err
 					}
@@ -251,7 +261,9 @@ func (ex *exec) truncate(s *parse.TruncateStmt) error {
 				if err != nil {
 					return err
 				}
-				return errs.New(4712, 16, 1, "Cannot truncate table '%s' because it is being referenced by a FOREIGN KEY constraint.", s.Obj.String())
+				return errs.New(4712, 16, 1,
+					"Cannot truncate table '%s' because it is being referenced by a FOREIGN KEY constraint.",
+					s.Obj.String())
 			}
 		}
 		if m, ok := st.(*memtable.Table); ok {

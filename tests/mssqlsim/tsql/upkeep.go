@@ -80,13 +80,20 @@ func (ex *exec) traceStatus(flags []int) {
 		rows = append(rows, engine.Row{sqltypes.NewSmallInt(int16(f)), status, status, sqltypes.NewSmallInt(0)})
 	}
 	small := sqltypes.TSmallInt
-	ex.rowsOut([]Column{{Name: "TraceFlag", Type: small}, {Name: "Status", Type: small}, {Name: "Global", Type: small}, {Name: "Session", Type: small}}, rows)
+	ex.rowsOut([]Column{
+		{Name: "TraceFlag", Type: small},
+		{Name: "Status", Type: small},
+		{Name: "Global", Type: small},
+		{Name: "Session", Type: small},
+	}, rows)
 	ex.done(cmdSelect, int64(len(rows)), true)
 }
 
 // extendedProperty is one of the three procedures, for properties of the database itself.
 func extendedProperty(proc string, verb engine.PropertyVerb) sysProc {
-	params := []string{"@name", "@value", "@level0type", "@level0name", "@level1type", "@level1name", "@level2type", "@level2name"}
+	params := []string{
+		"@name", "@value", "@level0type", "@level0name", "@level1type", "@level1name", "@level2type", "@level2name",
+	}
 	if verb == engine.PropertyDrop {
 		params = slices.Delete(params, 1, 2)
 	}

@@ -36,10 +36,18 @@ func (ex *exec) spAddMessage(args []param.Arg) error {
 		return err
 	}
 	if lang := a.Text(3); lang != "" && !equalName(lang, "us_english") && !equalName(lang, "english") {
-		return errs.New(15279, 16, 1, "You must add the us_english version of this message before you can add the '%s' version.", lang)
+		return errs.New(15279, 16, 1,
+			"You must add the us_english version of this message before you can add the '%s' version.", lang)
 	}
-	m := engine.UserMessage{ID: int32(number), Severity: int(severity), Text: a.Text(2), Logged: strings.EqualFold(a.Text(4), "true")}
-	return ex.serverDDL(func() error { return ex.in.AddMessage(ex.hst, ex.s.id, m, strings.EqualFold(a.Text(5), "replace")) })
+	m := engine.UserMessage{
+		ID:       int32(number),
+		Severity: int(severity),
+		Text:     a.Text(2),
+		Logged:   strings.EqualFold(a.Text(4), "true"),
+	}
+	return ex.serverDDL(func() error {
+		return ex.in.AddMessage(ex.hst, ex.s.id, m, strings.EqualFold(a.Text(5), "replace"))
+	})
 }
 
 func (ex *exec) spDropMessage(args []param.Arg) error {

@@ -91,7 +91,13 @@ func (h *vheap) Pop() any {
 }
 
 func newVCluster() *vcluster {
-	return &vcluster{now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), nodes: map[string]*vnode{}, nextID: 2, cut: map[string]bool{}, files: map[string][]byte{}}
+	return &vcluster{
+		now:    time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+		nodes:  map[string]*vnode{},
+		nextID: 2,
+		cut:    map[string]bool{},
+		files:  map[string][]byte{},
+	}
 }
 
 func (c *vcluster) at(t time.Time, f func()) {
@@ -101,7 +107,14 @@ func (c *vcluster) at(t time.Time, f func()) {
 
 func (c *vcluster) add(name string, change func(*engine.Config)) *vnode {
 	n := &vnode{c: c, name: name, disk: engine.NewDisk(), files: c.files}
-	n.cfg = engine.Config{ServerName: name, Seed: 1, SAPassword: "Passw0rd!", HADR: true, Agent: true, Readings: c.readings}
+	n.cfg = engine.Config{
+		ServerName: name,
+		Seed:       1,
+		SAPassword: "Passw0rd!",
+		HADR:       true,
+		Agent:      true,
+		Readings:   c.readings,
+	}
 	if change != nil {
 		change(&n.cfg)
 	}
@@ -155,7 +168,9 @@ func (c *vcluster) shut(l *vlink, by *vnode) {
 	if c.cut[l.a.name] || c.cut[l.b.name] {
 		return
 	}
-	c.at(c.now.Add(time.Millisecond), func() { other.input(run, func(in *engine.Instance) { in.LinkDown(c.now, id, "") }) })
+	c.at(c.now.Add(time.Millisecond), func() {
+		other.input(run, func(in *engine.Instance) { in.LinkDown(c.now, id, "") })
+	})
 }
 
 func (n *vnode) input(run int, f func(in *engine.Instance)) {

@@ -36,7 +36,8 @@ func (ex *exec) writeTarget(ref parse.TableRef, permission string) (*bind.Object
 		case r.View != nil:
 			return nil, nil, errs.New(259, 16, 1, "Ad hoc updates to system catalogs are not allowed.")
 		}
-		return nil, nil, errs.New(4406, 16, 1, "Update or insert of view or function '%s' failed because it contains a derived or constant field.", r.Name)
+		return nil, nil, errs.New(4406, 16, 1,
+			"Update or insert of view or function '%s' failed because it contains a derived or constant field.", r.Name)
 	}
 	return nil, nil, errs.Bind(0, 102, 15, 1, "Incorrect syntax near ','.")
 }
@@ -185,5 +186,7 @@ func (ex *exec) waitLock(id engine.WaitID) error {
 func errLockTimeout() error { return errs.New(1222, 16, 51, "Lock request time out period exceeded.") }
 
 func errDoomed() error {
-	return errs.New(3930, 16, 1, "The current transaction cannot be committed and cannot support operations that write to the log file. Roll back the transaction.")
+	return errs.New(3930, 16, 1,
+		"The current transaction cannot be committed and cannot support operations that write to the log file. "+
+			"Roll back the transaction.")
 }

@@ -1,5 +1,5 @@
-// Package windows starts a simulated SQL Server that stands for an older one on Windows, outside the cluster, and takes the backups
-// that people bring from there.
+// Package windows starts a simulated SQL Server that stands for an older one on Windows, outside the cluster, and takes
+// the backups that people bring from there.
 package windows
 
 import (
@@ -72,11 +72,14 @@ func (s *Server) Exec(batches ...string) {
 	}
 }
 
-// Create creates a database with files on the drives D: and E:, and with the table dbo.t (v int). recovery is FULL or SIMPLE.
+// Create creates a database with files on the drives D: and E:, and with the table dbo.t (v int).
+// recovery is FULL or SIMPLE.
 func (s *Server) Create(name, recovery string) {
 	s.t.Helper()
-	s.Exec(fmt.Sprintf("CREATE DATABASE %s ON (NAME = %s, FILENAME = %s) LOG ON (NAME = %s, FILENAME = %s)", Ident(name),
-		literal(name+"_Data"), literal(`D:\SQL Data\`+name+".mdf"), literal(name+"_Log"), literal(`E:\SQL Logs\`+name+"_log.ldf")),
+	s.Exec(fmt.Sprintf("CREATE DATABASE %s ON (NAME = %s, FILENAME = %s) LOG ON (NAME = %s, FILENAME = %s)",
+		Ident(name),
+		literal(name+"_Data"), literal(`D:\SQL Data\`+name+".mdf"), literal(name+"_Log"),
+		literal(`E:\SQL Logs\`+name+"_log.ldf")),
 		"ALTER DATABASE "+Ident(name)+" SET RECOVERY "+recovery, "CREATE TABLE "+Ident(name)+".dbo.t (v int)")
 }
 
@@ -133,8 +136,9 @@ func (s *Server) Read(file string) []byte {
 	return content
 }
 
-// Inflate makes a backup in Dir larger by bytes that cannot be compressed, up to 4 GiB, and returns its path. The simulator
-// restores it with little memory, and notices if one of those bytes is missing or wrong. No set can be appended afterwards.
+// Inflate makes a backup in Dir larger by bytes that cannot be compressed, up to 4 GiB, and returns its
+// path. The simulator restores it with little memory, and notices if one of those bytes is missing or
+// wrong. No set can be appended afterwards.
 func (s *Server) Inflate(file string, bytes int64) string {
 	s.t.Helper()
 	content := s.Read(file)
@@ -151,7 +155,8 @@ func (s *Server) Inflate(file string, bytes int64) string {
 	return s.Path(file)
 }
 
-// Sales returns the path of Sales.bak: a full backup in SIMPLE recovery, with the rows 1, 2 and 3 in dbo.t and the user web.
+// Sales returns the path of Sales.bak: a full backup in SIMPLE recovery, with the rows 1, 2 and 3 in
+// dbo.t and the user web.
 func (s *Server) Sales() string {
 	s.t.Helper()
 	s.Create("Sales", "SIMPLE")

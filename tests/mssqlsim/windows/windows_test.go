@@ -11,7 +11,11 @@ import (
 
 func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 	t.Parallel()
-	old := Start(t, Options{Foreign: engine.Foreign{Containers: []engine.Container{{Name: "docs", Path: `F:\docs`, Kind: engine.Filestream}}}})
+	old := Start(t, Options{
+		Foreign: engine.Foreign{
+			Containers: []engine.Container{{Name: "docs", Path: `F:\docs`, Kind: engine.Filestream}},
+		},
+	})
 	old.Sales()
 	file := old.Inflate("Sales.bak", 1<<20)
 	whole := old.Read("Sales.bak")
@@ -25,8 +29,11 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 		content     []byte
 		restores    bool
 	}{
-		{name: "no MOVE", moves: "", content: whole, restores: false}, {name: "no MOVE for the container", moves: moves, content: whole, restores: false}, {name: "cut", moves: all, content: whole[:len(whole)-100], restores: false},
-		{name: "damaged", moves: all, content: damaged, restores: false}, {name: "whole", moves: all, content: whole, restores: true},
+		{name: "no MOVE", moves: "", content: whole, restores: false},
+		{name: "no MOVE for the container", moves: moves, content: whole, restores: false},
+		{name: "cut", moves: all, content: whole[:len(whole)-100], restores: false},
+		{name: "damaged", moves: all, content: damaged, restores: false},
+		{name: "whole", moves: all, content: whole, restores: true},
 	} {
 		if err := os.WriteFile(file, c.content, 0o600); err != nil {
 			t.Fatal(err)
@@ -37,7 +44,8 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 		}
 	}
 	var facts string
-	err := db.QueryRowContext(t.Context(), `SELECT CONCAT((SELECT SUM(v) FROM s.dbo.t), ' ', compatibility_level, ' ', recovery_model_desc, ' ',
+	err := db.QueryRowContext(t.Context(),
+		`SELECT CONCAT((SELECT SUM(v) FROM s.dbo.t), ' ', compatibility_level, ' ', recovery_model_desc, ' ',
 		(SELECT COUNT(*) FROM s.sys.filegroups WHERE type = 'FD')) FROM sys.databases WHERE name = 's'`).Scan(&facts)
 	if want := "6 130 SIMPLE 1"; err != nil || strings.TrimSpace(facts) != want {
 		t.Errorf("got %q (%v), want %q", facts, err, want)

@@ -27,7 +27,9 @@ func TestArchives_GiveTheSameSteps(t *testing.T) {
 	}
 	for _, release := range releases {
 		_, a := open(t, release)
-		if timeline, problems, err := a.Timeline(t.Context()); err != nil || len(problems) > 0 || len(timeline.Databases) == 0 {
+		if timeline, problems, err := a.Timeline(t.Context()); err != nil ||
+			len(problems) > 0 ||
+			len(timeline.Databases) == 0 {
 			t.Errorf("%s: the time line is %v, with %v and %v", release, timeline, problems, err)
 		}
 		checkServerSet(t, release, a)
@@ -114,7 +116,8 @@ func planFor(t *testing.T, a *archive.Archive, when, database string) (archive.P
 	return a.PlanNamed(t.Context(), named, database)
 }
 
-// checkServerSet opens a release's logins, jobs and certificates with the key beside its store, which protects nothing else.
+// checkServerSet opens a release's logins, jobs and certificates with the key beside its store, which
+// protects nothing else.
 func checkServerSet(t *testing.T, release string, a *archive.Archive) {
 	t.Helper()
 	text, _ := os.ReadFile(filepath.Join(release, "example-key.txt"))

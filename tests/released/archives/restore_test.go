@@ -57,7 +57,8 @@ func restoreMoments(t *testing.T, release string) {
 		}
 	}
 	if !differential || !switchover {
-		t.Errorf("a restore has used logs after a differential backup: %t; backups of two primaries: %t", differential, switchover)
+		t.Errorf("a restore has used logs after a differential backup: %t; backups of two primaries: %t",
+			differential, switchover)
 	}
 }
 

@@ -16,33 +16,38 @@ import (
 
 // intoDatabase is T-SQL that makes a user's database the current one, runs text or names an object in one, or is an
 // event for its DDL triggers whatever the current database is. Catalog views run no code of users.
-var intoDatabase = regexp.MustCompile(`(?:^|[\s;'])USE(?:$|\s+$|\s+\[|\s+%)|sp_executesql|\bEXEC(?:UTE)? ?\(|ALTER AUTHORIZATION ON DATABASE|(?:^|%[sv])\.(?:dbo\.|sys\.sp_|\[)`)
+var intoDatabase = regexp.MustCompile(
+	`(?:^|[\s;'])USE(?:$|\s+$|\s+\[|\s+%)|sp_executesql|\bEXEC(?:UTE)? ?\(|ALTER AUTHORIZATION ON DATABASE|(?:^|%[sv])\.(?:dbo\.|sys\.sp_|\[)`,
+)
 
 // unconfined are the functions that get into a user's database without pkg/sql/mssql/confined, and why they may.
 var unconfined = map[string]string{
-	"pkg/sql/tsql EnterDatabase":                   "pkg/sql/mssql/confined begins with it; it reads catalog views",
-	"pkg/sql/tsql Open":                            "it only opens the database; its callers are listed here",
-	"pkg/sql/tsql Checkpoint":                      "CHECKPOINT is no event for triggers",
-	"pkg/sql/tsql ProveMasterKeyPassword":          "OPEN MASTER KEY is no event for triggers",
-	"pkg/sql/tsql dropLeftCopy":                    "it only tries whether the database opens",
-	"pkg/sql/tsql alone":                           "ALTER DATABASE is no event for the triggers of a database",
-	"pkg/instance/restore/replace isLeftover":      "it only tries whether the database opens",
-	"pkg/instance/restore runs":                    "it only tries whether the database opens",
-	"pkg/sql/tsql captureJob":                      "procedures of SQL Server that write to msdb, which a confined session cannot",
-	"pkg/sql/tsql GiveDatabase":                    "it disables the DDL triggers while it is alone in the database",
-	"pkg/instance/objects/initscripts dial":        "the session is that of a login which owns only this database",
-	"pkg/instance/objects/encryption runAsLogin":   "the session is that of a login which controls only this database",
-	"pkg/sql/sqlcmd/initscript staysInside":        "it refuses scripts that have USE, and sends nothing",
-	"pkg/sql/tsql OwnDatabase":                     "it makes the owner that a confined session needs; docs/concepts/security.md names the limit",
-	"pkg/sql/tsql connectEverywhere":               "its EXEC runs a GRANT in master",
-	"pkg/sql/tsql CloseSourceManually":             "a person runs it, in master of another server",
-	"pkg/sql/tsql OpenSourceManually":              "a person runs it, in master of another server",
-	"pkg/instance/objects/databases Describe":      "it tries whether the database opens, and then reads only msdb",
-	"pkg/instance/objects/serverobjects captureIn": "it tries whether the database opens, and then sends procedures of msdb and captureJob",
+	"pkg/sql/tsql EnterDatabase":              "pkg/sql/mssql/confined begins with it; it reads catalog views",
+	"pkg/sql/tsql Open":                       "it only opens the database; its callers are listed here",
+	"pkg/sql/tsql Checkpoint":                 "CHECKPOINT is no event for triggers",
+	"pkg/sql/tsql ProveMasterKeyPassword":     "OPEN MASTER KEY is no event for triggers",
+	"pkg/sql/tsql dropLeftCopy":               "it only tries whether the database opens",
+	"pkg/sql/tsql alone":                      "ALTER DATABASE is no event for the triggers of a database",
+	"pkg/instance/restore/replace isLeftover": "it only tries whether the database opens",
+	"pkg/instance/restore runs":               "it only tries whether the database opens",
+	"pkg/sql/tsql captureJob": "procedures of SQL Server that write to msdb, " +
+		"which a confined session cannot",
+	"pkg/sql/tsql GiveDatabase":                  "it disables the DDL triggers while it is alone in the database",
+	"pkg/instance/objects/initscripts dial":      "the session is that of a login which owns only this database",
+	"pkg/instance/objects/encryption runAsLogin": "the session is that of a login which controls only this database",
+	"pkg/sql/sqlcmd/initscript staysInside":      "it refuses scripts that have USE, and sends nothing",
+	"pkg/sql/tsql OwnDatabase": "it makes the owner that a confined session needs; " +
+		"docs/concepts/security.md names the limit",
+	"pkg/sql/tsql connectEverywhere":          "its EXEC runs a GRANT in master",
+	"pkg/sql/tsql CloseSourceManually":        "a person runs it, in master of another server",
+	"pkg/sql/tsql OpenSourceManually":         "a person runs it, in master of another server",
+	"pkg/instance/objects/databases Describe": "it tries whether the database opens, and then reads only msdb",
+	"pkg/instance/objects/serverobjects captureIn": "it tries whether the database opens, and then sends procedures " +
+		"of msdb and captureJob",
 }
 
-// triesOpen are the packages that may call tsql.Open anywhere, to try whether a database opens. They have no statement that
-// could run its code: those have the type tsql.InDatabase.
+// triesOpen are the packages that may call tsql.Open anywhere, to try whether a database opens. They have no statement
+// that could run its code: those have the type tsql.InDatabase.
 var triesOpen = []string{"pkg/sql/agops"}
 
 // waysIn lists how a declaration of a package gets into a user's database.
@@ -55,7 +60,8 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 			}
 		case *ast.SelectorExpr:
 			from, _ := n.X.(*ast.Ident)
-			if (n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined") || (n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg)) {
+			if (n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined") ||
+				(n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg)) {
 				ways = append(ways, n.Sel.Name)
 			}
 		case *ast.CallExpr:
@@ -103,7 +109,9 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 			if ways := waysIn(pkg, decl); len(ways) > 0 {
 				used[name] = true
 				if unconfined[name] == "" {
-					t.Errorf("%s gets into a user's database with %s. Code of that database can then run as sysadmin: return a tsql.InDatabase, and send it with confined.Exec", name, ways)
+					t.Errorf("%s gets into a user's database with %s. "+
+						"Code of that database can then run as sysadmin: return a tsql.InDatabase, "+
+						"and send it with confined.Exec", name, ways)
 				}
 			}
 		}
@@ -122,9 +130,18 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 func TestUsersDatabases_EachWayInIsFound(t *testing.T) {
 	t.Parallel()
 	for code, found := range map[string]bool{
-		`"USE " + Ident(d)`: true, `"SET NOCOUNT ON;\nUSE [orders]"`: true, `fmt.Sprintf("USE %s", d)`: true, `Open(d) + "CREATE USER x"`: true, `tsql.Open(d)`: true,
-		`"EXEC " + Ident(d) + ".sys.sp_executesql @s"`: true, `"DELETE " + Ident(d) + ".dbo.t"`: true, `"EXEC (@text)"`: true, `b.ConfinedText()`: true,
-		`"SELECT 1 FROM " + Ident(d) + ".sys.objects"`: false, `"EXEC msdb.dbo.sp_add_job"`: false, `os.Open(d)`: false,
+		`"USE " + Ident(d)`:                            true,
+		`"SET NOCOUNT ON;\nUSE [orders]"`:              true,
+		`fmt.Sprintf("USE %s", d)`:                     true,
+		`Open(d) + "CREATE USER x"`:                    true,
+		`tsql.Open(d)`:                                 true,
+		`"EXEC " + Ident(d) + ".sys.sp_executesql @s"`: true,
+		`"DELETE " + Ident(d) + ".dbo.t"`:              true,
+		`"EXEC (@text)"`:                               true,
+		`b.ConfinedText()`:                             true,
+		`"SELECT 1 FROM " + Ident(d) + ".sys.objects"`: false,
+		`"EXEC msdb.dbo.sp_add_job"`:                   false,
+		`os.Open(d)`:                                   false,
 	} {
 		parsed, err := parser.ParseFile(token.NewFileSet(), "", "package tsql\nvar x = "+code, 0)
 		if err != nil {

@@ -33,11 +33,18 @@ func TestController_PackagesImportOnlyWhatTheirRowAllows(t *testing.T) {
 	operatorPackages.check(t, "pkg/controller")
 }
 
-// The status is a function of the facts. Every call to the API server or to SQL Server needs a context, so forbidding that
-// import also catches a client that another package hands over.
+// The status is a function of the facts. Every call to the API server or to SQL Server needs a context, so forbidding
+// that import also catches a client that another package hands over.
 func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 	t.Parallel()
-	pure := []string{module + "pkg/server", module + "pkg/server/running", module + "pkg/controller/status/requests", module + "pkg/controller/scope", module + "pkg/controller/status", module + "pkg/controller/status/summary"}
+	pure := []string{
+		module + "pkg/server",
+		module + "pkg/server/running",
+		module + "pkg/controller/status/requests",
+		module + "pkg/controller/scope",
+		module + "pkg/controller/status",
+		module + "pkg/controller/status/summary",
+	}
 	forbidden := []string{"context", "net", "os", "database/sql", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
 	found := 0
 	for _, p := range packages(t) {
@@ -46,8 +53,11 @@ func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 		}
 		found++
 		for _, imp := range p.Imports {
-			if slices.ContainsFunc(forbidden, func(f string) bool { return imp == f || strings.HasPrefix(imp, f+"/") }) {
-				t.Errorf("%s imports %s: the reconcilers read and write, and this package only computes", p.ImportPath, imp)
+			if slices.ContainsFunc(forbidden, func(f string) bool {
+				return imp == f || strings.HasPrefix(imp, f+"/")
+			}) {
+				t.Errorf("%s imports %s: the reconcilers read and write, and this package only computes",
+					p.ImportPath, imp)
 			}
 		}
 	}

@@ -16,15 +16,21 @@ import (
 // otherFormats are the functions and packages below pkg that format a size or a time without pkg/util/humanize.
 var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
-	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock", "cli/cmd/fence.run", "cli/cmd/report.Run",
-	"cli/cmd/report.decision", "cli/cmd/restore.plan", "controller/database.record", "controller/database.replacementTold", "controller/group.followPrimary",
-	"controller/phases/secrets.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment", "instance/objects/initscripts.look", "managerapi.Values",
+	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock",
+	"cli/cmd/fence.run", "cli/cmd/report.Run",
+	"cli/cmd/report.decision", "cli/cmd/restore.plan", "controller/database.record",
+	"controller/database.replacementTold", "controller/group.followPrimary",
+	"controller/phases/secrets.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment",
+	"instance/objects/initscripts.look", "managerapi.Values",
 	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/state.Decode", "sql/tsql",
 	// Values of SQL Server, whose times have no zone.
-	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue", "cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",
+	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
+	"cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",
 	// The value of a flag or a setting, and what is compared with it: in its unit, and not rounded.
-	"cli/backups.applyLimits", "cli/change.Validate", "cli/cmd/backup.readName", "cli/cmd/events.Run", "cli/cmd/failover.lossText", "cli/cmd/resize.memoryLine",
-	"cli/cmd/status.Run", "controller.Validate", "controller/status.lagText", "instance/local.limitMemory", "instance/config/memlimit.DropExcessive",
+	"cli/backups.applyLimits", "cli/change.Validate", "cli/cmd/backup.readName", "cli/cmd/events.Run",
+	"cli/cmd/failover.lossText", "cli/cmd/resize.memoryLine",
+	"cli/cmd/status.Run", "controller.Validate", "controller/status.lagText", "instance/local.limitMemory",
+	"instance/config/memlimit.DropExcessive",
 	"sql/decide.requestForced", "sql/decide.tooFarBehind",
 	// Logs, in which parts of a second matter.
 	"cli/cmd/logs.print", "controller.logDone", "instance/ha/authority.JudgePending", "sql/ag.String", "sql/lease",
@@ -74,13 +80,15 @@ var (
 	printsValue    = regexp.MustCompile(`%[sv]`)
 )
 
-// formats reports whether a node has a layout of a time, puts a unit after a number, or leaves a time to the package fmt.
+// formats reports whether a node has a layout of a time, puts a unit after a number, or leaves a time to
+// the package fmt.
 func (o *ownTypes) formats(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.BasicLit:
 		return numberWithUnit.MatchString(n.Value)
 	case *ast.CallExpr:
-		if f, ok := n.Fun.(*ast.SelectorExpr); ok && ((f.Sel.Name == "Format" && len(n.Args) == 1) || (f.Sel.Name == "String" && o.isTime(f.X))) {
+		if f, ok := n.Fun.(*ast.SelectorExpr); ok &&
+			((f.Sel.Name == "Format" && len(n.Args) == 1) || (f.Sel.Name == "String" && o.isTime(f.X))) {
 			return true
 		}
 		i := slices.IndexFunc(n.Args, func(e ast.Expr) bool {
@@ -124,7 +132,8 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 					}
 					seen[place], seen[folder] = true, true
 					if !slices.Contains(otherFormats, place) && !slices.Contains(otherFormats, folder) {
-						t.Errorf("%s: %s: use pkg/util/humanize for %s", o.set.Position(n.Pos()), place, types.ExprString(n.(ast.Expr)))
+						t.Errorf("%s: %s: use pkg/util/humanize for %s",
+							o.set.Position(n.Pos()), place, types.ExprString(n.(ast.Expr)))
 					}
 				}
 			}

@@ -60,7 +60,10 @@ func packages(t *testing.T) []pkg {
 }
 
 // pureCore decides, and does nothing.
-var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/rotation", "pkg/sql/scaling", "pkg/sql/lease", "pkg/sql/tsql", "pkg/sql/objectsync"}
+var pureCore = []string{
+	"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/rotation", "pkg/sql/scaling", "pkg/sql/lease", "pkg/sql/tsql",
+	"pkg/sql/objectsync",
+}
 
 // choices of the operator rest on plain values and on objects that its reconcilers have read; the reconcilers
 // carry them out. Besides the API each imports the packages that are named here.
@@ -95,10 +98,15 @@ func TestImports_FollowTheLayers(t *testing.T) {
 			switch {
 			case own == "pkg/messages/advice", own == "pkg/util/humanize":
 			case name == "pkg/sql/ag" && own == "pkg/backup":
-			case slices.Contains([]string{"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag", "pkg/backup", "pkg/backup/chain", "pkg/util/jsonmerge"}, name) && !isStd(imp):
+			case slices.Contains([]string{
+				"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag", "pkg/backup", "pkg/backup/chain",
+				"pkg/util/jsonmerge",
+			}, name) &&
+				!isStd(imp):
 				t.Errorf("%s imports %s: it needs the standard library only", name, imp)
 			case name == "pkg/sql/decide" && own == "pkg/sql/repair":
-			case name == "pkg/sql/decide" && own == "pkg/sql/scaling", name == "pkg/sql/scaling" && own == "pkg/sql/objectsync":
+			case name == "pkg/sql/decide" && own == "pkg/sql/scaling",
+				name == "pkg/sql/scaling" && own == "pkg/sql/objectsync":
 			case slices.Contains(pureCore, name) && !isStd(imp) && own != "pkg/sql/ag":
 				t.Errorf("%s imports %s: pure packages import pkg/sql/ag only", name, imp)
 			case choices[name] != nil && !mayChoose(name, imp):
@@ -109,8 +117,12 @@ func TestImports_FollowTheLayers(t *testing.T) {
 				name != "pkg/backup/store/cloud" && !strings.HasPrefix(name, "tests/"):
 				t.Errorf("%s imports %s: only pkg/backup/store/cloud imports the client of a store", name, imp)
 			case strings.HasPrefix(imp, "github.com/grafana/") && name != "cmd/generate/grafana":
-				t.Errorf("%s imports %s: only the generator of the dashboards does, so that the product does not link it", name, imp)
-			case (strings.HasPrefix(imp, "github.com/jcmturner/") || strings.HasPrefix(imp, "github.com/go-ldap/")) && !strings.HasPrefix(name, "tests/"):
+				t.Errorf(
+					"%s imports %s: only the generator of the dashboards does, so that the product does not link it",
+					name, imp,
+				)
+			case (strings.HasPrefix(imp, "github.com/jcmturner/") || strings.HasPrefix(imp, "github.com/go-ldap/")) &&
+				!strings.HasPrefix(name, "tests/"):
 				t.Errorf("%s imports %s: only tests do, so that no instance manager loads it", name, imp)
 			case isOwn && strings.HasPrefix(own, "tests/") && !strings.HasPrefix(name, "tests/"):
 				t.Errorf("%s imports %s: nothing outside tests imports a test double", name, own)
@@ -123,11 +135,13 @@ func TestImports_FollowTheLayers(t *testing.T) {
 			}
 		}
 		if name == "tests/simulation" && slices.Contains(p.Deps, module+"tests/mssqlsim/readings") {
-			t.Errorf("%s depends on what real servers have answered: a seed would no longer give the same schedule", name)
+			t.Errorf("%s depends on what real servers have answered: a seed would no longer give the same schedule",
+				name)
 		}
 		if name == "pkg/sql/agops" || name == "pkg/sql/adapters/resting" {
 			for _, dep := range p.Deps {
-				if strings.HasPrefix(dep, "sigs.k8s.io/controller-runtime") || strings.HasPrefix(dep, "github.com/spf13/cobra") {
+				if strings.HasPrefix(dep, "sigs.k8s.io/controller-runtime") ||
+					strings.HasPrefix(dep, "github.com/spf13/cobra") {
 					t.Errorf("%s depends on %s", name, dep)
 				}
 			}
@@ -163,7 +177,9 @@ func goFiles(t *testing.T, visit func(path, text string)) {
 
 func TestTSQL_IsWrittenInOnePackageOnly(t *testing.T) {
 	t.Parallel()
-	statement := regexp.MustCompile(`(?i)"[^"\n]*\b(ALTER AVAILABILITY GROUP|CREATE AVAILABILITY GROUP|DROP AVAILABILITY GROUP|sp_set_session_context|SELECT .+ FROM sys\.)`)
+	statement := regexp.MustCompile(
+		`(?i)"[^"\n]*\b(ALTER AVAILABILITY GROUP|CREATE AVAILABILITY GROUP|DROP AVAILABILITY GROUP|sp_set_session_context|SELECT .+ FROM sys\.)`,
+	)
 	goFiles(t, func(path, text string) {
 		if strings.HasPrefix(path, "pkg/sql/tsql/") {
 			return
@@ -178,7 +194,11 @@ func TestPureCore_NeverReadsAClock(t *testing.T) {
 	t.Parallel()
 	clock := regexp.MustCompile(`\btime\.(Now|Since|Until|Sleep|After|Tick|NewTimer|NewTicker)\(|math/rand`)
 	goFiles(t, func(path, text string) {
-		for _, pure := range slices.Concat([]string{"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag"}, pureCore, slices.Collect(maps.Keys(choices))) {
+		for _, pure := range slices.Concat(
+			[]string{"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag"},
+			pureCore,
+			slices.Collect(maps.Keys(choices)),
+		) {
 			if strings.HasPrefix(path, pure+"/") && clock.MatchString(text) {
 				t.Errorf("%s reads a clock or draws a number: %s", path, clock.FindString(text))
 			}

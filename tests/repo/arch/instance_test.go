@@ -39,12 +39,15 @@ func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T)
 		}
 		for _, dep := range p.Deps {
 			if slices.Contains(canKill, dep) {
-				t.Errorf("%s depends on %s, which can kill the server: pass it the methods that it needs", p.ImportPath, dep)
+				t.Errorf("%s depends on %s, which can kill the server: pass it the methods that it needs",
+					p.ImportPath, dep)
 			}
 		}
 	}
 
-	signals := regexp.MustCompile(`\b(syscall|unix)\.(Kill|Tgkill|Exit)\(|\bos\.(Exit|FindProcess|StartProcess)\(|"os/exec"`)
+	signals := regexp.MustCompile(
+		`\b(syscall|unix)\.(Kill|Tgkill|Exit)\(|\bos\.(Exit|FindProcess|StartProcess)\(|"os/exec"`,
+	)
 	kill := regexp.MustCompile(`(?m)^.*(\.kill\b|\.kills <-).*$`)
 	var uses []string
 	goFiles(t, func(path, text string) {

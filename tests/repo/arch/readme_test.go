@@ -24,7 +24,9 @@ func statusBlock(t *testing.T, file string) string {
 
 func TestReadme_ShowsTheScreenThatWasRecorded(t *testing.T) {
 	t.Parallel()
-	if shown, recorded := statusBlock(t, "../../../README.md"), statusBlock(t, "../../../docs/walkthrough.md"); shown != recorded {
-		t.Errorf("README.md does not show the first status of docs/walkthrough.md; make walkthrough writes both\n%s\n\nrecorded:\n%s", shown, recorded)
+	if shown, recorded := statusBlock(t, "../../../README.md"),
+		statusBlock(t, "../../../docs/walkthrough.md"); shown != recorded {
+		t.Errorf("README.md does not show the first status of docs/walkthrough.md; make walkthrough writes both\n"+
+			"%s\n\nrecorded:\n%s", shown, recorded)
 	}
 }

@@ -7,11 +7,12 @@ import (
 	"testing"
 )
 
-// TestSecurity_EachCannotNamesATestThatExists reads docs/concepts/security.md and docs/internals/security.md. Each line with
-// the word "cannot" ends in a comment with its tests: <!-- DIRECTORY TestName, DIRECTORY TestName -->.
+// TestSecurity_EachCannotNamesATestThatExists reads docs/concepts/security.md and docs/internals/security.md. Each line
+// with the word "cannot" ends in a comment with its tests: <!-- DIRECTORY TestName, DIRECTORY TestName -->.
 func TestSecurity_EachCannotNamesATestThatExists(t *testing.T) {
 	t.Parallel()
-	if promises := checkPromises(t, "docs/concepts/security.md") + checkPromises(t, "docs/internals/security.md"); promises < 10 {
+	if promises := checkPromises(t, "docs/concepts/security.md") +
+		checkPromises(t, "docs/internals/security.md"); promises < 10 {
 		t.Errorf("only %d promises were found", promises)
 	}
 }

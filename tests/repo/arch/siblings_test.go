@@ -12,10 +12,13 @@ type siblings map[string][]string
 
 // allows tells whether one package may import the other.
 func (s siblings) allows(name, imported string) bool {
-	return slices.ContainsFunc(s[name], func(direct string) bool { return direct == imported || s.allows(direct, imported) })
+	return slices.ContainsFunc(s[name], func(direct string) bool {
+		return direct == imported || s.allows(direct, imported)
+	})
 }
 
-// check compares the table with the packages below the folder. A package without a row fails, and so does a row without a package.
+// check compares the table with the packages below the folder. A package without a row fails, and so does
+// a row without a package.
 func (s siblings) check(t *testing.T, folder string) {
 	t.Helper()
 	below := func(path string) (string, bool) {

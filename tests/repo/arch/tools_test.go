@@ -17,7 +17,8 @@ func TestPkg_HoldsOnlyTheProductAndTestHelpers(t *testing.T) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		linked := slices.Contains(all[binary].Deps, p.ImportPath)
 		if strings.HasPrefix(name, "pkg/") && !linked && !strings.HasSuffix(name, "test") {
-			t.Errorf("%s is not in the binary: a tool belongs in cmd/, and the name of a test helper ends in test", name)
+			t.Errorf("%s is not in the binary: a tool belongs in cmd/, and the name of a test helper ends in test",
+				name)
 		}
 		if strings.HasPrefix(name, "cmd/") && linked {
 			t.Errorf("the binary links the tool %s", name)

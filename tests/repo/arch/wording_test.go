@@ -15,14 +15,20 @@ import (
 // otherSearches are the functions below pkg that search a text, and do not decide by the wording of our messages.
 var otherSearches = []string{
 	// Texts of Kubernetes, the stores, SQL Server, the kernel and libraries.
-	"backup/store/cloud.identityCode", "backup/store/cloud.says", "cli.Execute", "cli/cluster.forbidden", "cli/cluster.forward",
-	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.namesNoTaint", "controller/infra/kube.Rejected",
-	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout", "controller/policy/workload.withoutVolume", "instance/restore/imports.lacked",
-	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.refusal", "instance/sqlservr.whyNode", "instance/volume.ReadMounts", "manifests.Conflicts",
+	"backup/store/cloud.identityCode", "backup/store/cloud.says", "cli.Execute", "cli/cluster.forbidden",
+	"cli/cluster.forward",
+	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.namesNoTaint",
+	"controller/infra/kube.Rejected",
+	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",
+	"controller/policy/workload.withoutVolume", "instance/restore/imports.lacked",
+	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.refusal", "instance/sqlservr.whyNode",
+	"instance/volume.ReadMounts", "manifests.Conflicts",
 	// The user's input, and names of settings.
-	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.asked", "cli/cmd/sql.command", "instance/config.OptionKey", "sql/objectsync.inSpec",
+	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.asked", "cli/cmd/sql.command",
+	"instance/config.OptionKey", "sql/objectsync.inSpec",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
-	"cli/iostreams.command", "cli/cmd/status.inProgress", "cli/status.problemsOf", "cli/status.together", "cli/status.Text",
+	"cli/iostreams.command", "cli/cmd/status.inProgress", "cli/status.problemsOf", "cli/status.together",
+	"cli/status.Text",
 	"cli/web/overview.notes", "controller/phases/backups.allProblems", "controller/status.asClause",
 	// The names of an annotation and a kind, in any wording.
 	"cli/change.unknownKind",
@@ -31,29 +37,41 @@ var otherSearches = []string{
 }
 
 var (
-	stringSearch  = regexp.MustCompile(`^strings\.(Contains|HasPrefix|HasSuffix|Cut|CutPrefix|CutSuffix|Index|LastIndex|Split|SplitN|EqualFold)$`)
+	stringSearch = regexp.MustCompile(
+		`^strings\.(Contains|HasPrefix|HasSuffix|Cut|CutPrefix|CutSuffix|Index|LastIndex|Split|SplitN|EqualFold)$`,
+	)
 	patternSearch = regexp.MustCompile(`\.(MatchString|Find\w*String\w*)$`)
-	messageName   = regexp.MustCompile(`(?i)(message|msg|error|why|cause|problem|remedy|refusal|\.reason|\.detail|\.waiting)\b`)
+	messageName   = regexp.MustCompile(
+		`(?i)(message|msg|error|why|cause|problem|remedy|refusal|\.reason|\.detail|\.waiting)\b`,
+	)
 	// prose is a literal with a word beside a space; separator is one without letters.
 	prose     = regexp.MustCompile(`"[^"]*([a-z] | [a-z])[^"]*"`)
 	separator = regexp.MustCompile(`^"(\\n|[^a-zA-Z"])*"$`)
 )
 
-// readsWording reports whether a node searches a message, or searches for prose, without a phrase of pkg/messages/advice.
+// readsWording reports whether a node searches a message, or searches for prose, without a phrase of
+// pkg/messages/advice.
 // It knows a message by the name of its variable or field.
 func readsWording(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
 		literal, ok := n.Y.(*ast.BasicLit)
-		return ok && (n.Op == token.EQL || n.Op == token.NEQ) && messageName.MatchString(types.ExprString(n.X)) && prose.MatchString(literal.Value)
+		return ok &&
+			(n.Op == token.EQL || n.Op == token.NEQ) &&
+			messageName.MatchString(types.ExprString(n.X)) &&
+			prose.MatchString(literal.Value)
 	case *ast.CallExpr:
 		name := types.ExprString(n.Fun)
 		if stringSearch.MatchString(name) {
 			text := types.ExprString(n.Args[0])
 			sought := types.ExprString(n.Args[1])
-			return !strings.Contains(sought, "advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
+			return !strings.Contains(sought, "advice.") &&
+				!separator.MatchString(sought) &&
+				(messageName.MatchString(text) || hasProse(n.Args[1]))
 		}
-		return patternSearch.MatchString(name) && len(n.Args) > 0 && messageName.MatchString(types.ExprString(n.Args[0]))
+		return patternSearch.MatchString(name) &&
+			len(n.Args) > 0 &&
+			messageName.MatchString(types.ExprString(n.Args[0]))
 	}
 	return false
 }
@@ -90,7 +108,8 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 				}
 				seen[place] = true
 				if !slices.Contains(otherSearches, place) {
-					t.Errorf("%s: %s: pass a value or, between processes, use a phrase of pkg/messages/advice", place, types.ExprString(n.(ast.Expr)))
+					t.Errorf("%s: %s: pass a value or, between processes, use a phrase of pkg/messages/advice",
+						place, types.ExprString(n.(ast.Expr)))
 				}
 			}
 		}

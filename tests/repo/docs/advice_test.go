@@ -38,7 +38,12 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 			streams, _, _, _ := iostreams.Test()
 			cmd, rest, err := cli.NewRoot("kubectl-mssql", streams).Find(words(line)[2:])
 			if err == nil {
-				err = errors.Join(cmd.ParseFlags(rest), cmd.ValidateArgs(cmd.Flags().Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups())
+				err = errors.Join(
+					cmd.ParseFlags(rest),
+					cmd.ValidateArgs(cmd.Flags().Args()),
+					cmd.ValidateRequiredFlags(),
+					cmd.ValidateFlagGroups(),
+				)
 			}
 			if err != nil {
 				t.Errorf("%s: %s: %v", name, line, err)

@@ -46,7 +46,9 @@ func TestCommands_OfThePagesAreParsed(t *testing.T) {
 func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
 	t.Parallel()
 	examples := func(text string) (out [][]string) {
-		for _, c := range calls("```sh\n"+strings.ReplaceAll(text, "kubectl-mssql ", "kubectl mssql ")+"\n```", "kubectl mssql") {
+		for _, c := range calls(
+			"```sh\n"+strings.ReplaceAll(text, "kubectl-mssql ", "kubectl mssql ")+"\n```", "kubectl mssql",
+		) {
 			if c.complete {
 				out = append(out, c.args)
 			}
@@ -67,7 +69,9 @@ func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
 		for _, width := range []int{40, 100} {
 			streams, _, out, _ := iostreams.Test()
 			streams.Width = width
-			cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(strings.Fields(path), "--help"))
+			cli.Execute(
+				t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(strings.Fields(path), "--help"),
+			)
 			shown := regexp.MustCompile(`\nExamples:\n(?:(?:  .*)?\n)*`).FindString(out.String())
 			if got := examples(shown); !slices.EqualFunc(got, want, slices.Equal) {
 				t.Errorf("%s on %d columns shows %q, want %q", path, width, got, want)
@@ -114,7 +118,9 @@ func refused(args []string, complete bool) string {
 	case !complete || cmd.HasSubCommands() || fl.Changed("help"):
 		return ""
 	}
-	if err := errors.Join(cmd.ValidateArgs(fl.Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups()); err != nil {
+	if err := errors.Join(
+		cmd.ValidateArgs(fl.Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(),
+	); err != nil {
 		return err.Error()
 	}
 	for _, r := range refusals {
@@ -152,7 +158,12 @@ var refusals = []refusal{
 	{verb: "login add", sample: "demo web --role=db_owner", unless: "database"},
 	{verb: "login import", sample: "demo web", unless: "from"},
 	{verb: "logs", sample: "demo --follow --previous", unless: ""},
-	{verb: "resize", sample: "demo", unless: "memory cpu storage log-storage tempdb-storage backup-storage max-storage max-log-storage max-tempdb-storage max-backup-storage"},
+	{
+		verb:   "resize",
+		sample: "demo",
+		unless: "memory cpu storage log-storage tempdb-storage backup-storage max-storage max-log-storage " +
+			"max-tempdb-storage max-backup-storage",
+	},
 	{verb: "restore", sample: "demo", unless: "database"},
 	{verb: "restore", sample: "demo --database=orders --replace --new-name=a", unless: ""},
 	{verb: "restore", sample: "demo --database=orders --at=latest --backup=a", unless: ""},
@@ -195,7 +206,9 @@ func TestRefusals_AreThoseOfTheVerbs(t *testing.T) {
 			t.Errorf("%q passes its own rule", args)
 		}
 		streams, _, _, errOut := iostreams.Test()
-		code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(args, "--kubeconfig", kubeconfig))
+		code := cli.Execute(
+			t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(args, "--kubeconfig", kubeconfig),
+		)
 		if code != exit.Usage || strings.Contains(errOut.String(), "--help") { // the hint after an error of the parser
 			t.Errorf("%q: exit %d, %s", args, code, errOut)
 		}
@@ -237,7 +250,8 @@ func TestCommands_MistakesAreFound(t *testing.T) {
 		found := calls(page, "kubectl mssql")
 		if len(found) != 1 {
 			t.Errorf("%s: found %v", page, found)
-		} else if why := refused(found[0].args, found[0].complete); !strings.Contains(why, want) || (want == "" && why != "") {
+		} else if why := refused(found[0].args, found[0].complete); !strings.Contains(why, want) ||
+			(want == "" && why != "") {
 			t.Errorf("%s: got %q, want %q", page, why, want)
 		}
 	}
@@ -247,7 +261,10 @@ func TestCommands_MistakesAreFound(t *testing.T) {
 func unknownTargets(page, makefile string) (unknown []string, seen int) {
 	for _, c := range calls(page, "make") {
 		for i, word := range c.args {
-			if placeholder.MatchString(word) || strings.ContainsAny(word, "=*ABCDEFGHIJKLMNOPQRSTUVWXYZ") || strings.HasPrefix(word, "-") || (i > 0 && c.args[i-1] == "-C") {
+			if placeholder.MatchString(word) ||
+				strings.ContainsAny(word, "=*ABCDEFGHIJKLMNOPQRSTUVWXYZ") ||
+				strings.HasPrefix(word, "-") ||
+				(i > 0 && c.args[i-1] == "-C") {
 				continue
 			}
 			if seen++; !regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(word) + `:`).MatchString(makefile) {
@@ -278,7 +295,10 @@ func TestMake_TargetsOfThePagesExist(t *testing.T) {
 	if total < 30 {
 		t.Errorf("only %d targets found", total)
 	}
-	got, _ := unknownTargets("We make it: `make one A=b`.\n```sh\nmake -C ../x build && A=b make build two # make sure\n```\n", "build: deps\n")
+	got, _ := unknownTargets(
+		"We make it: `make one A=b`.\n```sh\nmake -C ../x build && A=b make build two # make sure\n```\n",
+		"build: deps\n",
+	)
 	if want := []string{"3: make two", "1: make one"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -21,7 +21,8 @@ import (
 // anyValue stands for a computed argument. It is a valid name, number and duration.
 const anyValue = "0"
 
-// hints visits the plugin's calls of these methods that begin with a literal. whole is false if more arguments or flags are computed.
+// hints visits the plugin's calls of these methods that begin with a literal. whole is false if more
+// arguments or flags are computed.
 func hints(t *testing.T, methods []string, visit func(at token.Position, args []string, whole bool)) {
 	t.Helper()
 	set := token.NewFileSet()
@@ -86,7 +87,9 @@ func TestHints_AreParsedByTheCommandTree(t *testing.T) {
 		case cmd.Flags().Changed("namespace"):
 			err = errors.New("the program adds another -n: use In")
 		case whole && !cmd.Flags().Changed("help"):
-			err = errors.Join(cmd.ValidateArgs(cmd.Flags().Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups())
+			err = errors.Join(
+				cmd.ValidateArgs(cmd.Flags().Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(),
+			)
 		}
 		if err != nil {
 			t.Errorf("%s: %q: %v", at, line, err)

@@ -23,8 +23,10 @@ func TestLinks_LeadToFilesAndHeadings(t *testing.T) {
 func TestBroken(t *testing.T) {
 	t.Parallel()
 	pages := map[string]*Page{
-		"docs/README.md": Parse("docs/README.md", "# Docs\n\n[a](#docs) [b](#nothing) `[c](none.md)` [d](none.md)\n```\n[e](none.md)\n```\n"+
-			"[f](https://example.com/none) [g](other.md#two-words-1) [h](../Makefile#x) [i](/docs) [j](<other.md>)\n\n[k]: gone.md\n"),
+		"docs/README.md": Parse("docs/README.md",
+			"# Docs\n\n[a](#docs) [b](#nothing) `[c](none.md)` [d](none.md)\n```\n[e](none.md)\n```\n"+
+				"[f](https://example.com/none) [g](other.md#two-words-1) [h](../Makefile#x) [i](/docs) "+
+				"[j](<other.md>)\n\n[k]: gone.md\n"),
 		"docs/other.md": Parse("docs/other.md", "## Two `words`\n## Two words!\n"),
 	}
 	got := strings.Join(slices.Sorted(slices.Values(Broken(pages))), "\n")
@@ -45,7 +47,9 @@ func TestBroken(t *testing.T) {
 
 func TestAnchors_AreThoseOfGitHub(t *testing.T) {
 	t.Parallel()
-	p := Parse("x.md", "# What's *new*, in 2.0?\n## `spec.storage`\n## A [link](b.md)\n## Twice\n## Twice\n<a id=\"own\"></a>\n```\n# not one\n```\n")
+	p := Parse("x.md",
+		"# What's *new*, in 2.0?\n## `spec.storage`\n## A [link](b.md)\n## Twice\n## Twice\n<a id=\"own\"></a>\n```\n"+
+			"# not one\n```\n")
 	for _, want := range []string{"whats-new-in-20", "specstorage", "a-link", "twice", "twice-1", "own"} {
 		if !p.Anchors[want] {
 			t.Errorf("%s is missing in %v", want, p.Anchors)

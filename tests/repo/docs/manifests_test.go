@@ -34,7 +34,8 @@ func undecodable(t *testing.T, page string) (problems []string, seen int) {
 		}
 		for _, text := range separator.Split(s.text, -1) {
 			text = "\n" + strings.TrimLeft(text, "\n")
-			text = strings.ReplaceAll(text, text[:len(text)-len(strings.TrimLeft(text[1:], " "))], "\n") // removes the indent
+			// removes the indent
+			text = strings.ReplaceAll(text, text[:len(text)-len(strings.TrimLeft(text[1:], " "))], "\n")
 			if !ours.MatchString(text) || !strings.Contains(text, "\napiVersion:") || elided.MatchString(text) {
 				continue
 			}
@@ -65,7 +66,15 @@ func TestManifests_OfThePagesDecodeStrictly(t *testing.T) {
 func TestManifests_MistakesAreFound(t *testing.T) {
 	t.Parallel()
 	const good = "apiVersion: kubectl-mssql.io/v1alpha1\nkind: SQLServerDatabase\nspec: {serverRef: {name: demo}}\n"
-	for _, mistake := range [][2]string{{"", ""}, {"serverRef", "serverref"}, {"demo", "[demo]"}, {"v1alpha1", "v2"}, {"mssql.io", "sql.io"}, {"Database", "Base"}, {"spec", "spec: {}\nspec"}} {
+	for _, mistake := range [][2]string{
+		{"", ""},
+		{"serverRef", "serverref"},
+		{"demo", "[demo]"},
+		{"v1alpha1", "v2"},
+		{"mssql.io", "sql.io"},
+		{"Database", "Base"},
+		{"spec", "spec: {}\nspec"},
+	} {
 		text := strings.Replace(good, mistake[0], mistake[1], 1)
 		for _, page := range []string{
 			"```yaml\napiVersion: v1\nkind: Secret\n---\n" + text + "```\n",

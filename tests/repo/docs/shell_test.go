@@ -56,7 +56,11 @@ func snippets(page string) []snippet {
 		}
 	}
 	for _, m := range span.FindAllStringSubmatchIndex(page, -1) {
-		out = append(out, snippet{line: line(m[2]), text: strings.NewReplacer("\n", " ", `\|`, "|").Replace(page[m[2]:m[3]]), inline: true})
+		out = append(out, snippet{
+			line:   line(m[2]),
+			text:   strings.NewReplacer("\n", " ", `\|`, "|").Replace(page[m[2]:m[3]]),
+			inline: true,
+		})
 	}
 	return out
 }
@@ -71,9 +75,11 @@ type call struct {
 
 var (
 	// commandStart matches what can stand before a command in its line.
-	commandStart = regexp.MustCompile(`(^\s*(\$ |- )?|[|;&({]\s*|\b(if|then|else|while|until|do|time|watch|sudo) +|-c )(\w+=\S* +|! )*['"]?$`)
-	comment      = regexp.MustCompile(`(^|\s)# `)
-	prompt       = regexp.MustCompile(`^\s*\$ `)
+	commandStart = regexp.MustCompile(
+		`(^\s*(\$ |- )?|[|;&({]\s*|\b(if|then|else|while|until|do|time|watch|sudo) +|-c )(\w+=\S* +|! )*['"]?$`,
+	)
+	comment = regexp.MustCompile(`(^|\s)# `)
+	prompt  = regexp.MustCompile(`^\s*\$ `)
 )
 
 // calls finds a program in the code of a page. A name of one word counts only where a command can start.
@@ -98,7 +104,11 @@ func calls(page, program string) []call {
 				rest, _, _ = strings.Cut(rest, "\n")
 			}
 			args := words(rest)
-			out = append(out, call{line: s.line + strings.Count(s.text[:m[0]], "\n"), args: args, complete: runs && !slices.Contains(args, "…") && !slices.Contains(args, "[flags]")})
+			out = append(out, call{
+				line:     s.line + strings.Count(s.text[:m[0]], "\n"),
+				args:     args,
+				complete: runs && !slices.Contains(args, "…") && !slices.Contains(args, "[flags]"),
+			})
 		}
 	}
 	return out
@@ -106,12 +116,15 @@ func calls(page, program string) []call {
 
 var (
 	// shellWord is one word: substitutions, quoted texts, escaped and plain characters.
-	shellWord   = regexp.MustCompile(`^(?s:[$<]\((?:[^()]|\([^()]*\))*\)|'[^']*'|"(?:\$\([^()]*\)|\\.|[^"\\])*"|\\.|[^\s|&;<>()'"\\` + "`" + `])+`)
+	shellWord = regexp.MustCompile(
+		`^(?s:[$<]\((?:[^()]|\([^()]*\))*\)|'[^']*'|"(?:\$\([^()]*\)|\\.|[^"\\])*"|\\.|[^\s|&;<>()'"\\` + "`" + `])+`,
+	)
 	redirection = regexp.MustCompile(`^\d?(?:>>?|<<?<?-?)&? *`)
 	quoted      = regexp.MustCompile(`(?s)'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)`)
 )
 
-// words splits as a shell does, up to a comment or the end of the command. It leaves redirections out and expands nothing.
+// words splits as a shell does, up to a comment or the end of the command. It leaves redirections out and
+// expands nothing.
 func words(text string) []string {
 	var out []string
 	for text = strings.ReplaceAll(text, "\\\n", ""); ; {

@@ -65,7 +65,8 @@ func load(t *testing.T) config {
 func TestRelease_BuildsSixPlatformsWithoutCAndReproducibly(t *testing.T) {
 	t.Parallel()
 	b := load(t).Builds[0]
-	if !slices.Equal(b.Goos, []string{"linux", "darwin", "windows"}) || !slices.Equal(b.Goarch, []string{"amd64", "arm64"}) {
+	if !slices.Equal(b.Goos, []string{"linux", "darwin", "windows"}) ||
+		!slices.Equal(b.Goarch, []string{"amd64", "arm64"}) {
 		t.Errorf("%v × %v", b.Goos, b.Goarch)
 	}
 	if !slices.Contains(b.Env, "CGO_ENABLED=0") || !slices.Contains(b.Flags, "-trimpath") || b.ModTimestamp == "" {
@@ -83,7 +84,10 @@ func TestRelease_ArchivesHoldTheLicenceAndWindowsGetsAZip(t *testing.T) {
 	if !licence {
 		t.Error("no LICENSE at the root: krew refuses the archive")
 	}
-	if len(a.FormatOverrides) != 1 || a.FormatOverrides[0].Goos != "windows" || a.FormatOverrides[0].Formats[0] != "zip" || a.Formats[0] != "tar.gz" {
+	if len(a.FormatOverrides) != 1 ||
+		a.FormatOverrides[0].Goos != "windows" ||
+		a.FormatOverrides[0].Formats[0] != "zip" ||
+		a.Formats[0] != "tar.gz" {
 		t.Errorf("formats %v, %+v", a.Formats, a.FormatOverrides)
 	}
 }
@@ -94,8 +98,11 @@ func TestRelease_PackagesBringTheCompletionLinkPagesAndScripts(t *testing.T) {
 	if !slices.Equal(p.Formats, []string{"deb", "rpm"}) {
 		t.Errorf("formats %v", p.Formats)
 	}
-	for _, want := range []string{"/usr/bin/kubectl_complete-mssql", "/usr/share/man/man1/", "/usr/share/bash-completion/completions/kubectl-mssql",
-		"/usr/share/zsh/vendor-completions/_kubectl-mssql", "/usr/share/fish/vendor_completions.d/kubectl-mssql.fish"} {
+	for _, want := range []string{
+		"/usr/bin/kubectl_complete-mssql", "/usr/share/man/man1/",
+		"/usr/share/bash-completion/completions/kubectl-mssql",
+		"/usr/share/zsh/vendor-completions/_kubectl-mssql", "/usr/share/fish/vendor_completions.d/kubectl-mssql.fish",
+	} {
 		found := false
 		for _, c := range p.Contents {
 			found = found || (c.Dst == want && (c.Type == "symlink") == strings.HasPrefix(want, "/usr/bin/"))

@@ -98,8 +98,11 @@ func TestKrew_InstallsThePluginAsDocumented(t *testing.T) {
 	plugins := filepath.Join(s.Dir, "krew", "bin")
 	s.Path = append([]string{plugins, s.Dir}, s.Path...)
 	s.Env = append(s.Env, "KREW_ROOT="+filepath.Dir(plugins), "KREW_NO_UPGRADE_CHECK=1")
-	s.Run(t, "git init --quiet $KREW_ROOT/index/default") // an empty index, instead of the one that krew's own installation fetches
-	install := strings.Replace(printed.Command(t, page, "kubectl krew install --manifest"), "linux_amd64", runtime.GOOS+"_"+runtime.GOARCH, 1)
+	// an empty index, instead of the one that krew's own installation fetches
+	s.Run(t, "git init --quiet $KREW_ROOT/index/default")
+	install := strings.Replace(
+		printed.Command(t, page, "kubectl krew install --manifest"), "linux_amd64", runtime.GOOS+"_"+runtime.GOARCH, 1,
+	)
 	completion := printed.Command(t, page, "kubectl mssql completion")
 	if out := s.Run(t, install); !strings.Contains(out, completion) {
 		t.Errorf("krew does not advise %s:\n%s", completion, out)

@@ -29,7 +29,8 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// smallProject is a Git repository with tests/all.sh and three suites, of which the second fails until bin/mended exists.
+// smallProject is a Git repository with tests/all.sh and three suites, of which the second fails until
+// bin/mended exists.
 type smallProject struct {
 	t   *testing.T
 	dir string
@@ -136,11 +137,15 @@ func TestAll_HasEverySuiteAndEveryClassOfSchedules(t *testing.T) {
 	t.Parallel()
 
 	want := []string{"test-long LONG_SUITES=", "safety-rules"}
-	for _, target := range regexp.MustCompile(`(?m)^(e2e-[\w-]+):`).FindAllStringSubmatch(printed.Read(t, "Makefile"), -1) {
+	for _, target := range regexp.MustCompile(
+		`(?m)^(e2e-[\w-]+):`,
+	).FindAllStringSubmatch(printed.Read(t, "Makefile"), -1) {
 		want = append(want, target[1])
 	}
 
-	classes := regexp.MustCompile(`\bclass[A-Z]\w* += "(\w+)"`).FindAllStringSubmatch(printed.Read(t, "tests/simulation/class.go"), -1)
+	classes := regexp.MustCompile(
+		`\bclass[A-Z]\w* += "(\w+)"`,
+	).FindAllStringSubmatch(printed.Read(t, "tests/simulation/class.go"), -1)
 	if len(classes) == 0 {
 		t.Fatal("found no class in tests/simulation/class.go")
 	}
@@ -172,8 +177,10 @@ func TestLink_ReusesATestProgramOnlyWhileItsCodeIsTheSame(t *testing.T) {
 		t.Helper()
 
 		writeFiles(t, module, map[string]string{
-			"go.mod":       "module example\n",
-			"word_test.go": fmt.Sprintf("package example\nimport \"testing\"\nfunc TestWord(t *testing.T) { t.Log(%q) }\n", word),
+			"go.mod": "module example\n",
+			"word_test.go": fmt.Sprintf(
+				"package example\nimport \"testing\"\nfunc TestWord(t *testing.T) { t.Log(%q) }\n", word,
+			),
 		})
 
 		const line = `go test -C "$MODULE" -trimpath -vet=off -count=1 -v -toolexec "'$PWD/tests/link.sh' '$KEPT'" .`

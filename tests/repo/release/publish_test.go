@@ -54,7 +54,8 @@ func publish(t *testing.T, v, skopeo string) (fakes, string, error) {
 	f.add(t, "", "go")
 	f.add(t, skopeo, "skopeo")
 	f.add(t, `env | grep -E '^(RELEASE_|GORELEASER_CURRENT_TAG)' >"${0%/*}/environment" || true`, "goreleaser")
-	out, err := shell(t, `PATH="$FAKES:$PATH" make release GORELEASER="$FAKES/goreleaser" VERSION=`+v, "FAKES="+string(f), "GITHUB_REPOSITORY=Some-Corp/SQL.Operator")
+	out, err := shell(t, `PATH="$FAKES:$PATH" make release GORELEASER="$FAKES/goreleaser" VERSION=`+v,
+		"FAKES="+string(f), "GITHUB_REPOSITORY=Some-Corp/SQL.Operator")
 	return f, out, err
 }
 
@@ -63,7 +64,9 @@ const makesDraft = "goreleaser release --clean\n"
 func TestRelease_RefusesATagOfAnotherVersion(t *testing.T) {
 	own := version.Get().Version
 	for _, v := range []string{"99.0.0", own + "1", own + "-", own + "+build", own + "-rc.1+build"} {
-		if f, out, err := publish(t, v, ""); err == nil || f.read("calls") != "" || !strings.Contains(out, "pkg/version/version.go") {
+		if f, out, err := publish(t, v, ""); err == nil ||
+			f.read("calls") != "" ||
+			!strings.Contains(out, "pkg/version/version.go") {
 			t.Errorf("%s: %v\n%s", v, err, out)
 		}
 	}
@@ -71,7 +74,8 @@ func TestRelease_RefusesATagOfAnotherVersion(t *testing.T) {
 
 func TestRelease_MakesADraftOnlyAfterItsImage(t *testing.T) {
 	for skopeo, want := range map[string]bool{"exit 0": true, "exit 1": false} {
-		if f, out, err := publish(t, version.Get().Version, skopeo); (err == nil) != want || strings.Contains(f.read("calls"), makesDraft) != want {
+		if f, out, err := publish(t, version.Get().Version, skopeo); (err == nil) != want ||
+			strings.Contains(f.read("calls"), makesDraft) != want {
 			t.Errorf("the push ends with %s: %v\n%s", skopeo, err, out)
 		}
 	}
@@ -94,8 +98,15 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 	// render fills in a value of the configuration as GoReleaser does, and keeps its files out of the tree.
 	render := func(text string) string {
 		var b strings.Builder
-		fields := map[string]any{"Env": env, "Version": v, "ShortCommit": "abcdef0", "CommitDate": "2026-01-01T00:00:00Z"}
-		if err := template.Must(template.New("").Option("missingkey=error").Parse(text)).Execute(&b, fields); err != nil {
+		fields := map[string]any{
+			"Env":         env,
+			"Version":     v,
+			"ShortCommit": "abcdef0",
+			"CommitDate":  "2026-01-01T00:00:00Z",
+		}
+		if err := template.Must(template.New("").
+			Option("missingkey=error").
+			Parse(text)).Execute(&b, fields); err != nil {
 			t.Fatal(err)
 		}
 		return strings.ReplaceAll(b.String(), "bin/release", string(f))
@@ -108,7 +119,9 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 		return out
 	}
 	names := func(what, text, want string) {
-		if got := slices.Compact(regexp.MustCompile(`ghcr\.io/[\w./:-]+`).FindAllString(text, -1)); !slices.Equal(got, []string{want}) {
+		if got := slices.Compact(regexp.MustCompile(
+			`ghcr\.io/[\w./:-]+`,
+		).FindAllString(text, -1)); !slices.Equal(got, []string{want}) {
 			t.Errorf("%s names %v, want %s", what, got, want)
 		}
 	}
@@ -123,7 +136,8 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 	}
 
 	// The addresses in the manifests for krew and Homebrew are made of these three.
-	if got := render(c.Release.GitHub.Owner+"/"+c.Release.GitHub.Name) + " " + env["GORELEASER_CURRENT_TAG"]; got != "Some-Corp/SQL.Operator v"+v {
+	if got := render(c.Release.GitHub.Owner+"/"+c.Release.GitHub.Name) + " " +
+		env["GORELEASER_CURRENT_TAG"]; got != "Some-Corp/SQL.Operator v"+v {
 		t.Errorf("the archives go to %s", got)
 	}
 	for _, hook := range c.Before.Hooks {
@@ -131,7 +145,11 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 			run(hook)
 		}
 	}
-	names("the plugin", run(`go run -trimpath -ldflags "`+c.Builds[0].Ldflags[0]+`" ./cmd/kubectl-mssql install --help`), image)
+	names(
+		"the plugin",
+		run(`go run -trimpath -ldflags "`+c.Builds[0].Ldflags[0]+`" ./cmd/kubectl-mssql install --help`),
+		image,
+	)
 	names("the manual", strings.ReplaceAll(run("cat bin/release/man/*-install.1"), `\-`, "-"), image)
 	names("install.yaml", attached("/install.yaml"), image)
 	z, err := gzip.NewReader(strings.NewReader(attached(".tgz")))

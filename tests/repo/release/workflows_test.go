@@ -31,7 +31,9 @@ func jobs(t *testing.T, workflow string) map[string]job {
 func TestNightly_RunsEveryLongSuite(t *testing.T) {
 	t.Parallel()
 	want := []string{"test-long", "safety-rules"}
-	for _, target := range regexp.MustCompile(`(?m)^(e2e-[\w-]+):`).FindAllStringSubmatch(printed.Read(t, "Makefile"), -1) {
+	for _, target := range regexp.MustCompile(
+		`(?m)^(e2e-[\w-]+):`,
+	).FindAllStringSubmatch(printed.Read(t, "Makefile"), -1) {
 		want = append(want, target[1])
 	}
 	got := jobs(t, "nightly.yml")["make"].Strategy.Matrix.Target
@@ -51,14 +53,16 @@ func TestRealServer_StartsNothingUntilTheLicenseIsAccepted(t *testing.T) {
 		}
 	}
 	for accepted, want := range map[string]bool{"true": true, "false": false, "": false} {
-		if out, err := shell(t, all["images"].Steps[0].Run, "ACCEPTED="+accepted, "IMAGE=", "GITHUB_OUTPUT="+os.DevNull); (err == nil) != want {
+		if out, err := shell(
+			t, all["images"].Steps[0].Run, "ACCEPTED="+accepted, "IMAGE=", "GITHUB_OUTPUT="+os.DevNull,
+		); (err == nil) != want {
 			t.Errorf("ACCEPTED=%s: %v\n%s", accepted, err, out)
 		}
 	}
 }
 
-// A runner has containerd and runc from Docker's own package, which conflicts with those of the distribution, and a Chromium
-// that belongs to no package.
+// A runner has containerd and runc from Docker's own package, which conflicts with those of the distribution, and a
+// Chromium that belongs to no package.
 func TestDeps_KeepsProgramsFromOtherSources(t *testing.T) {
 	f, root := fakes(t.TempDir()), t.TempDir()
 	present := []string{"containerd", "runc", "chromium", "npm"}
@@ -68,7 +72,9 @@ func TestDeps_KeepsProgramsFromOtherSources(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(root, "usr", "sbin"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := shell(t, "/bin/bash tests/deps.sh --browser", "PATH="+string(f), "DPKG_ROOT="+root, "KUBECTL_MSSQL_CHROMIUM="); err != nil {
+	if out, err := shell(
+		t, "/bin/bash tests/deps.sh --browser", "PATH="+string(f), "DPKG_ROOT="+root, "KUBECTL_MSSQL_CHROMIUM=",
+	); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	args := strings.Fields(regexp.MustCompile(`apt-get .*install .*`).FindString(f.read("calls")))

@@ -1,4 +1,5 @@
-// Package authorities makes the certificate authorities of a company for tests, as cert-manager writes them into a Secret.
+// Package authorities makes the certificate authorities of a company for tests, as cert-manager writes
+// them into a Secret.
 package authorities
 
 import (
@@ -21,8 +22,8 @@ type Authority struct {
 	Root *x509.Certificate
 }
 
-// New returns a CA that is valid for a year, below parent or, without one, self-signed. Without a key, it gets an ECDSA one. change
-// can be nil.
+// New returns a CA that is valid for a year, below parent or, without one, self-signed. Without a key, it gets an ECDSA
+// one. change can be nil.
 func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change func(*x509.Certificate)) *Authority {
 	t.Helper()
 	var err error
@@ -33,8 +34,13 @@ func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change
 	}
 	now := time.Now() // real servers check these dates
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(now.UnixNano()), Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(1, 0, 0),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+		SerialNumber:          big.NewInt(now.UnixNano()),
+		Subject:               pkix.Name{CommonName: name},
+		NotBefore:             now.Add(-time.Hour),
+		NotAfter:              now.AddDate(1, 0, 0),
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
 	}
 	if change != nil {
 		change(template)
@@ -65,7 +71,11 @@ func (a *Authority) Data(t testing.TB) map[string][]byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return map[string][]byte{"tls.crt": PEM("CERTIFICATE", a.Cert.Raw), "tls.key": PEM("PRIVATE KEY", der), "ca.crt": PEM("CERTIFICATE", a.Root.Raw)}
+	return map[string][]byte{
+		"tls.crt": PEM("CERTIFICATE", a.Cert.Raw),
+		"tls.key": PEM("PRIVATE KEY", der),
+		"ca.crt":  PEM("CERTIFICATE", a.Root.Raw),
+	}
 }
 
 // PEM encodes one block.

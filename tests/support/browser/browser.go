@@ -1,5 +1,5 @@
-// Package browser drives a headless Chromium for tests of pages. It uses the browser that is installed, and never downloads
-// one. The browser resolves no names and uses no proxy, so it can reach only 127.0.0.1.
+// Package browser drives a headless Chromium for tests of pages. It uses the browser that is installed, and never
+// downloads one. The browser resolves no names and uses no proxy, so it can reach only 127.0.0.1.
 package browser
 
 import (
@@ -39,9 +39,15 @@ func Start(t testing.TB) *Tab {
 		chromedp.ExecPath(path), chromedp.DisableGPU, chromedp.WindowSize(Wide, height),
 		chromedp.NoInheritEnv, chromedp.Env(isolate.Environ("XDG_CONFIG_HOME="+home, "XDG_CACHE_HOME="+home)...),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
-		chromedp.Flag("disable-features", "Translate,OptimizationHints,MediaRouter,DnsOverHttps,NetworkTimeServiceQuerying,AutofillServerCommunication"),
+		chromedp.Flag(
+			"disable-features",
+			"Translate,OptimizationHints,MediaRouter,DnsOverHttps,NetworkTimeServiceQuerying,AutofillServerCommunication",
+		),
 	)
-	for _, name := range []string{"disable-background-networking", "disable-component-update", "disable-domain-reliability", "disable-quic", "no-pings", "no-proxy-server"} {
+	for _, name := range []string{
+		"disable-background-networking", "disable-component-update", "disable-domain-reliability", "disable-quic",
+		"no-pings", "no-proxy-server",
+	} {
 		options = append(options, chromedp.Flag(name, true))
 	}
 	allocated, stopBrowser := chromedp.NewExecAllocator(context.WithoutCancel(t.Context()), options...)
@@ -118,7 +124,10 @@ func Quote(s string) string {
 }
 
 func textOf(selector string) string {
-	return fmt.Sprintf(`[...document.querySelectorAll(%s)].map(e => e.textContent).join(" ").replace(/\s+/g, " ").trim()`, Quote(selector))
+	return fmt.Sprintf(
+		`[...document.querySelectorAll(%s)].map(e => e.textContent).join(" ").replace(/\s+/g, " ").trim()`,
+		Quote(selector),
+	)
 }
 
 // Text returns the text of all elements that match a selector, with single spaces.
@@ -166,6 +175,7 @@ func (b *Tab) Click(t testing.TB, selector string, share float64) {
 // Type gives the focus to the first element of a selector, selects its text, and presses keys. "\r" is Enter.
 func (b *Tab) Type(t testing.TB, selector, keys string) {
 	t.Helper()
-	Eval[bool](t, b, fmt.Sprintf(`(e => { e.focus(); e.select?.(); return true })(document.querySelector(%s))`, Quote(selector)))
+	Eval[bool](t, b,
+		fmt.Sprintf(`(e => { e.focus(); e.select?.(); return true })(document.querySelector(%s))`, Quote(selector)))
 	must(t, b, "type into "+selector, chromedp.KeyEvent(keys))
 }

@@ -91,11 +91,16 @@ func (b *Tab) Screenshot(t testing.TB, file string) {
 // Screenshots is the directory into which Inspect writes its pictures, or "".
 func Screenshots() string { return os.Getenv("KUBECTL_MSSQL_SCREENSHOTS") }
 
-// Inspect fails the test if the open page has a barrier, or can be scrolled sideways. It tries two looks that cover both
-// widths and both schemes. With Screenshots, it also writes NAME-LOOK.png for all four.
+// Inspect fails the test if the open page has a barrier, or can be scrolled sideways. It tries two looks that cover
+// both widths and both schemes. With Screenshots, it also writes NAME-LOOK.png for all four.
 func (b *Tab) Inspect(t testing.TB, name string) {
 	t.Helper()
-	for _, l := range []Look{{Width: Narrow, Dark: true}, {Width: Narrow, Dark: false}, {Width: Wide, Dark: true}, {Width: Wide, Dark: false}} {
+	for _, l := range []Look{
+		{Width: Narrow, Dark: true},
+		{Width: Narrow, Dark: false},
+		{Width: Wide, Dark: true},
+		{Width: Wide, Dark: false},
+	} {
 		checked := l.Dark == (l.Width == Narrow)
 		if !checked && Screenshots() == "" {
 			continue

@@ -94,7 +94,8 @@ func Conda(t testing.TB, pkg string) string {
 		Missing(t, pkg, "Install micromamba, which gets it from conda-forge.")
 	}
 	return filepath.Join(install(t, pkg, func(ctx context.Context, dir string) *exec.Cmd {
-		return exec.CommandContext(ctx, "micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix", dir, pkg)
+		return exec.CommandContext(ctx, "micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel",
+			"conda-forge", "--prefix", dir, pkg)
 	}), "bin")
 }
 

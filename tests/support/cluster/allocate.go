@@ -30,7 +30,13 @@ func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
 		return nil, err
 	}
 	preferred := ports{
-		API: 16443, EtcdClient: 12379, EtcdPeer: 12380, ControllerManager: 16257, Scheduler: 16259, DNS: 16053, DNSReady: 16081,
+		API:               16443,
+		EtcdClient:        12379,
+		EtcdPeer:          12380,
+		ControllerManager: 16257,
+		Scheduler:         16259,
+		DNS:               16053,
+		DNSReady:          16081,
 	}
 	for i, want := range preferred.all() {
 		port := st.Ports.all()[i]

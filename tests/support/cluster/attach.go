@@ -9,13 +9,15 @@ import (
 func attacherTools() toolset {
 	const module = "github.com/kubernetes-csi/external-attacher/v4"
 	return toolset{
-		name: "external-attacher", version: attacherVersion, module: module,
+		name:     "external-attacher",
+		version:  attacherVersion,
+		module:   module,
 		binaries: map[string]string{"csi-attacher": module + "/cmd/csi-attacher"},
 	}
 }
 
-// AttachVolumes makes the controller manager and the real attacher attach each volume to its node before it is mounted. Call it
-// before any pod has a volume.
+// AttachVolumes makes the controller manager and the real attacher attach each volume to its node before it is mounted.
+// Call it before any pod has a volume.
 func (l *Local) AttachVolumes(ctx context.Context) error {
 	if err := l.binaries().ensure(ctx, attacherTools(), "csi-attacher"); err != nil {
 		return err
@@ -35,7 +37,10 @@ func (l *Local) AttachVolumes(ctx context.Context) error {
 			return err
 		}
 		return s.control("csi-attacher", []string{
-			s.plan.bins.path(attacherTools(), "csi-attacher"), "--csi-address=" + s.layout.csiSocket(), "--kubeconfig=" + s.layout.config("csi"), "--v=2",
+			s.plan.bins.path(attacherTools(), "csi-attacher"),
+			"--csi-address=" + s.layout.csiSocket(),
+			"--kubeconfig=" + s.layout.config("csi"),
+			"--v=2",
 		})
 	})
 }

@@ -49,7 +49,9 @@ func corednsTools() toolset {
 		fmt.Fprintf(&imports, "\t_ \"github.com/coredns/coredns/plugin/%s\"\n", p)
 	}
 	return toolset{
-		name: "coredns", version: corednsVersion, module: "github.com/coredns/coredns",
+		name:     "coredns",
+		version:  corednsVersion,
+		module:   "github.com/coredns/coredns",
 		binaries: map[string]string{"coredns": "."},
 		main: "package main\n\nimport (\n\t\"github.com/coredns/coredns/coremain\"\n" + imports.String() +
 			")\n\nfunc main() { coremain.Run() }\n",
@@ -78,7 +80,9 @@ func main() { etcdmain.Main(os.Args) }
 func provisionerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-provisioner/v6"
 	return toolset{
-		name: "external-provisioner", version: provisionerVersion, module: module,
+		name:     "external-provisioner",
+		version:  provisionerVersion,
+		module:   module,
 		binaries: map[string]string{"csi-provisioner": module + "/cmd/csi-provisioner"},
 	}
 }
@@ -86,7 +90,9 @@ func provisionerTools() toolset {
 func resizerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-resizer/v2"
 	return toolset{
-		name: "external-resizer", version: resizerVersion, module: module,
+		name:     "external-resizer",
+		version:  resizerVersion,
+		module:   module,
 		binaries: map[string]string{"csi-resizer": module + "/cmd/csi-resizer"},
 	}
 }
@@ -316,8 +322,10 @@ func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 // optimizations, and their programs are nearly idle.
 func foreignLibraries() []string {
 	return []string{
-		"github.com/antlr4-go", "github.com/google/cel-go", "github.com/kubernetes-csi", "github.com/quic-go", "go.etcd.io",
-		"go.opentelemetry.io", "go.uber.org/zap", "k8s.io/apiserver", "k8s.io/component-base", "sigs.k8s.io/gateway-api",
+		"github.com/antlr4-go", "github.com/google/cel-go", "github.com/kubernetes-csi", "github.com/quic-go",
+		"go.etcd.io",
+		"go.opentelemetry.io", "go.uber.org/zap", "k8s.io/apiserver", "k8s.io/component-base",
+		"sigs.k8s.io/gateway-api",
 	}
 }
 
@@ -332,7 +340,16 @@ func (b binaries) build(ctx context.Context, t toolset, dir string, names []stri
 		return fmt.Errorf("build %s: %w", t.name, err)
 	}
 	b.say("building %s %s: %s", t.name, t.version, strings.Join(names, ", "))
-	args := []string{"build", "-mod=mod", "-buildvcs=false", "-trimpath", "-ldflags", strings.TrimSpace("-s -w " + t.ldflags), "-o", fresh + "/"}
+	args := []string{
+		"build",
+		"-mod=mod",
+		"-buildvcs=false",
+		"-trimpath",
+		"-ldflags",
+		strings.TrimSpace("-s -w " + t.ldflags),
+		"-o",
+		fresh + "/",
+	}
 	if b.skipsOptimizations(t) {
 		for _, library := range foreignLibraries() {
 			args = append(args, "-gcflags="+library+"/...=-N -l -dwarf=false")

@@ -183,9 +183,14 @@ func (p *pki) kubeconfig(path, name, server string) error {
 		return []map[string]any{{"name": contextName, kind: value}}
 	}
 	data, err := yaml.Marshal(map[string]any{
-		"apiVersion": "v1", "kind": "Config", "current-context": contextName,
-		"clusters": named("cluster", map[string]any{"server": server, "certificate-authority-data": parts[0]}),
-		"users":    named("user", map[string]any{"client-certificate-data": parts[1], "client-key-data": parts[2]}),
+		"apiVersion":      "v1",
+		"kind":            "Config",
+		"current-context": contextName,
+		"clusters":        named("cluster", map[string]any{"server": server, "certificate-authority-data": parts[0]}),
+		"users": named("user", map[string]any{
+			"client-certificate-data": parts[1],
+			"client-key-data":         parts[2],
+		}),
 		"contexts": named("context", map[string]any{"cluster": contextName, "user": contextName}),
 	})
 	if err != nil {

@@ -198,7 +198,10 @@ func (g cgroups) pids(path string) ([]int, error) {
 				return nil
 			}
 			data, err := os.ReadFile(filepath.Join(p, "cgroup.procs"))
-			if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENODEV) && !errors.Is(err, syscall.EOPNOTSUPP) {
+			if err != nil &&
+				!errors.Is(err, fs.ErrNotExist) &&
+				!errors.Is(err, syscall.ENODEV) &&
+				!errors.Is(err, syscall.EOPNOTSUPP) {
 				return err
 			}
 			for _, f := range strings.Fields(string(data)) {

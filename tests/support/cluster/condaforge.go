@@ -62,7 +62,8 @@ func installPackages(ctx context.Context, prefix string, packages []string) erro
 	defer cancel()
 
 	args := []string{
-		"create", "--yes", "--quiet", "--prefix", prefix, "--override-channels", "--channel", "conda-forge", "--no-deps",
+		"create", "--yes", "--quiet", "--prefix", prefix, "--override-channels", "--channel", "conda-forge",
+		"--no-deps",
 	}
 
 	out, err := exec.CommandContext(ctx, "micromamba", append(args, packages...)...).CombinedOutput()

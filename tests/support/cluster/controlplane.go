@@ -115,7 +115,11 @@ func (p plan) corednsArgs() []string {
 }
 
 func (p plan) csiControllerArgs() []string {
-	return []string{p.layout.bin() + "/csi-driver", "--volumes=" + p.layout.volumes(), "--socket=" + p.layout.csiSocket()}
+	return []string{
+		p.layout.bin() + "/csi-driver",
+		"--volumes=" + p.layout.volumes(),
+		"--socket=" + p.layout.csiSocket(),
+	}
 }
 
 func (p plan) provisionerArgs() []string {

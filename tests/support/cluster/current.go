@@ -65,7 +65,8 @@ func (c *current) Kubeconfig() string {
 func (c *current) LoadImage(ctx context.Context, archive string) error {
 	command := os.Getenv(EnvLoadImage)
 	if command == "" {
-		c.say("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, or set %s to a command that loads it", archive, EnvLoadImage)
+		c.say("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, "+
+			"or set %s to a command that loads it", archive, EnvLoadImage)
 		return nil
 	}
 	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", command+` "$1"`, "sh", archive)

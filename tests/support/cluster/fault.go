@@ -79,8 +79,14 @@ func (p plan) faultRules(cuts []Cut) string {
 		case PeerAPI:
 			gw := p.network.gateway()
 			api := p.ports.API
-			matchIn = []string{fmt.Sprintf("ip saddr %s tcp sport %d ", gw, api), fmt.Sprintf("ip saddr %s tcp dport 10250 ", gw)}
-			matchOut = []string{fmt.Sprintf("ip daddr %s tcp dport %d ", gw, api), fmt.Sprintf("ip daddr %s tcp sport 10250 ", gw)}
+			matchIn = []string{
+				fmt.Sprintf("ip saddr %s tcp sport %d ", gw, api),
+				fmt.Sprintf("ip saddr %s tcp dport 10250 ", gw),
+			}
+			matchOut = []string{
+				fmt.Sprintf("ip daddr %s tcp dport %d ", gw, api),
+				fmt.Sprintf("ip daddr %s tcp sport 10250 ", gw),
+			}
 		default:
 			i, err := nodeIndex(c.From)
 			if err != nil {
@@ -107,7 +113,8 @@ func (p plan) faultRules(cuts []Cut) string {
 	if len(in)+len(out) == 0 {
 		return b.String()
 	}
-	fmt.Fprintf(&b, "table inet %s {\n\tchain in {\n\t\ttype filter hook prerouting priority -450; policy accept;\n", faultTable)
+	fmt.Fprintf(&b, "table inet %s {\n\tchain in {\n\t\ttype filter hook prerouting priority -450; policy accept;\n",
+		faultTable)
 	for _, m := range in {
 		fmt.Fprintf(&b, "\t\tiifname \"eth0\" %sdrop\n", m)
 	}
@@ -130,7 +137,9 @@ func ofPort(matches []string, port uint16) []string {
 
 // linkDown tells whether the cuts amount to a pulled cable.
 func linkDown(cuts []Cut) bool {
-	return slices.ContainsFunc(cuts, func(c Cut) bool { return c.From == PeerAll && c.Direction == Both && c.Port == 0 })
+	return slices.ContainsFunc(cuts, func(c Cut) bool {
+		return c.From == PeerAll && c.Direction == Both && c.Port == 0
+	})
 }
 
 // Kill implements Faults.

@@ -19,7 +19,9 @@ const kindVersion = "v0.31.0"
 
 func kindTools() toolset {
 	return toolset{
-		name: "kind", version: kindVersion, module: "sigs.k8s.io/kind",
+		name:     "kind",
+		version:  kindVersion,
+		module:   "sigs.k8s.io/kind",
 		binaries: map[string]string{"kind": "sigs.k8s.io/kind"},
 	}
 }
@@ -43,9 +45,12 @@ func kindConfig(nodes int) (string, error) {
 		list = append(list, map[string]string{"role": "worker"})
 	}
 	data, err := yaml.Marshal(map[string]any{
-		"kind": "Cluster", "apiVersion": "kind.x-k8s.io/v1alpha4", "nodes": list,
+		"kind":       "Cluster",
+		"apiVersion": "kind.x-k8s.io/v1alpha4",
+		"nodes":      list,
 		"kubeadmConfigPatches": []string{
-			"kind: ClusterConfiguration\ncontrollerManager:\n  extraArgs:\n    node-monitor-period: 2s\n    node-monitor-grace-period: 20s\n",
+			"kind: ClusterConfiguration\ncontrollerManager:\n  extraArgs:\n    node-monitor-period: 2s\n" +
+				"    node-monitor-grace-period: 20s\n",
 		},
 	})
 	if err != nil {
@@ -86,7 +91,8 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	if slices.Contains(clusters, k.options.Name) {
 		k.local.say("the kind cluster %s is there", k.options.Name)
 		_, err := k.run(ctx, "export", "kubeconfig", "--name", k.options.Name, "--kubeconfig", k.Kubeconfig())
-		if ready := slices.Collect(maps.Values(nodeConditions(ctx, k.Kubeconfig(), nil))); err == nil && (len(ready) <= nodes || !slices.Contains(ready, "True")) {
+		if ready := slices.Collect(maps.Values(nodeConditions(ctx, k.Kubeconfig(), nil))); err == nil &&
+			(len(ready) <= nodes || !slices.Contains(ready, "True")) {
 			err = fmt.Errorf("the kind cluster %s is stopped, or its creation was interrupted", k.options.Name)
 		}
 		return err
@@ -104,8 +110,10 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	if err := writeFileAtomic(file, []byte(config), 0o644); err != nil {
 		return err
 	}
-	k.local.say("kind makes the cluster %s; the first time, it downloads its node image for some minutes", k.options.Name)
-	_, err = k.run(ctx, "create", "cluster", "--name", k.options.Name, "--config", file, "--kubeconfig", k.Kubeconfig(), "--wait", "3m")
+	k.local.say("kind makes the cluster %s; the first time, it downloads its node image for some minutes",
+		k.options.Name)
+	_, err = k.run(ctx, "create", "cluster", "--name", k.options.Name, "--config", file, "--kubeconfig", k.Kubeconfig(),
+		"--wait", "3m")
 	if err != nil {
 		return err
 	}
@@ -194,7 +202,8 @@ func (k kindFaults) Thaw(ctx context.Context, node string) error {
 // Partition implements Faults: of all kinds of cuts only the pulled cable.
 func (k kindFaults) Partition(ctx context.Context, node string, cut Cut) error {
 	if (cut.From != "" && cut.From != PeerAll) || (cut.Direction != "" && cut.Direction != Both) {
-		return fmt.Errorf("cut %s from %s (%s): %w; kind can only cut a node from everything", node, cut.From, cut.Direction, ErrNotSupported)
+		return fmt.Errorf("cut %s from %s (%s): %w; kind can only cut a node from everything",
+			node, cut.From, cut.Direction, ErrNotSupported)
 	}
 	// Not "network disconnect", after which the node would get another address.
 	return k.docker(ctx, "exec", node, "ip", "link", "set", "eth0", "down")

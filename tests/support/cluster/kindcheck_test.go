@@ -23,22 +23,40 @@ func TestKindUp_ChecksBeforeItCreates(t *testing.T) {
 		wantCreator, wantText         string
 	}{
 		"the oldest kind that fits": {
-			version: "v0.23.0", clusters: noClusters, dockerExec: "echo 128", wantCreator: "installed",
+			version:     "v0.23.0",
+			clusters:    noClusters,
+			dockerExec:  "echo 128",
+			wantCreator: "installed",
 		},
 		"an older kind": {
-			version: "v0.22.0", clusters: noClusters, wantCreator: "cached", wantText: "older than 1.30",
+			version:     "v0.22.0",
+			clusters:    noClusters,
+			wantCreator: "cached",
+			wantText:    "older than 1.30",
 		},
 		"a kind without a version": {
-			version: "unknown", clusters: noClusters, wantCreator: "cached", wantText: "in place of",
+			version:     "unknown",
+			clusters:    noClusters,
+			wantCreator: "cached",
+			wantText:    "in place of",
 		},
 		"a second cluster with the default limit": {
-			version: "v0.31.0-alpha+1a2b", clusters: "other", dockerExec: "echo 128", wantText: "max_user_instances=512",
+			version:    "v0.31.0-alpha+1a2b",
+			clusters:   "other",
+			dockerExec: "echo 128",
+			wantText:   "max_user_instances=512",
 		},
 		"a second cluster with a raised limit": {
-			version: "v0.31.0-alpha+1a2b", clusters: "other", dockerExec: "echo 512", wantCreator: "installed",
+			version:     "v0.31.0-alpha+1a2b",
+			clusters:    "other",
+			dockerExec:  "echo 512",
+			wantCreator: "installed",
 		},
 		"a second cluster beside a stopped one": {
-			version: "v0.31.0", clusters: "other", dockerExec: "exit 1", wantCreator: "installed",
+			version:     "v0.31.0",
+			clusters:    "other",
+			dockerExec:  "exit 1",
+			wantCreator: "installed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

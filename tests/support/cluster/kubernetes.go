@@ -18,10 +18,14 @@ func kubernetesSource() toolset {
 	const v = "k8s.io/component-base/version"
 	minor := strings.Split(kubernetesVersion, ".")[1]
 	return toolset{
-		name: "kubernetes", version: kubernetesVersion, module: "k8s.io/kubernetes",
-		binaries: map[string]string{kubernetesBinary: "."}, calls: kubernetesCalls(),
-		ldflags: fmt.Sprintf("-X %s.gitVersion=%s -X %s.gitMajor=1 -X %s.gitMinor=%s", v, kubernetesVersion, v, v, minor),
-		main:    kubernetesMain,
+		name:     "kubernetes",
+		version:  kubernetesVersion,
+		module:   "k8s.io/kubernetes",
+		binaries: map[string]string{kubernetesBinary: "."},
+		calls:    kubernetesCalls(),
+		ldflags: fmt.Sprintf("-X %s.gitVersion=%s -X %s.gitMajor=1 -X %s.gitMinor=%s",
+			v, kubernetesVersion, v, v, minor),
+		main: kubernetesMain,
 	}
 }
 

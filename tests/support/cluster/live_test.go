@@ -101,13 +101,17 @@ func TestLive(t *testing.T) {
 	peer := l.podIP(ctx, "peer")
 
 	t.Run("a pod as 10001 may write its volume", func(t *testing.T) {
-		l.within(t, "POST file", func() error { _, err := fetch(ctx, http.MethodPost, web, "/file", "kept"); return err })
+		l.within(t, "POST file", func() error {
+			_, err := fetch(ctx, http.MethodPost, web, "/file", "kept")
+			return err
+		})
 		if got := l.kubectl(ctx, "logs", "web"); !strings.Contains(got, "probe runs as 10001:10001") {
 			t.Errorf("logs: %q", got)
 		}
 	})
 	t.Run("exec and port-forward reach the pod", func(t *testing.T) {
-		if _, err := l.try(ctx, "exec", "web", "--", "/probe", "--version"); err == nil || !strings.Contains(err.Error(), "address already in use") {
+		if _, err := l.try(ctx, "exec", "web", "--", "/probe", "--version"); err == nil ||
+			!strings.Contains(err.Error(), "address already in use") {
 			t.Errorf("a second probe in the pod: got %v, want it to find the first one's port taken", err)
 		}
 		l.portForward(ctx, t, "kept")
@@ -325,8 +329,9 @@ func buildProbe(ctx context.Context, t *testing.T) string {
 	}
 	archive := filepath.Join(dir, "probe.tar")
 	err := image.BuildFile(archive, image.Options{
-		Tags: []string{probeImage}, Entrypoint: []string{"/probe"},
-		Files: []image.File{{Path: "/probe", Source: filepath.Join(dir, "probe"), Mode: 0o755}},
+		Tags:       []string{probeImage},
+		Entrypoint: []string{"/probe"},
+		Files:      []image.File{{Path: "/probe", Source: filepath.Join(dir, "probe"), Mode: 0o755}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,8 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 		if err != nil {
 			return err
 		}
-		kept := filepath.Join(s.layout.images(), regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(tags[0], "_")+".tar")
+		kept := filepath.Join(s.layout.images(),
+			regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(tags[0], "_")+".tar")
 		if err := copyFile(archive, kept); err != nil {
 			return fmt.Errorf("keep the image %s: %w", tags[0], err)
 		}
@@ -76,7 +77,8 @@ func (s *session) importImages(ctx context.Context, name string, holder int) err
 		if has, err := os.ReadFile(mark); err == nil && string(has) == string(sum) {
 			continue
 		}
-		argv := append(enterNamespaces(holder), "ctr", "--namespace", "k8s.io", "images", "import", "--snapshotter", snapshotter, a)
+		argv := append(enterNamespaces(holder), "ctr", "--namespace", "k8s.io", "images", "import", "--snapshotter",
+			snapshotter, a)
 		if _, err := run(ctx, "", argv...); err != nil {
 			return fmt.Errorf("load %s into %s: %w", filepath.Base(a), name, err)
 		}
@@ -121,7 +123,10 @@ func inspectArchive(file string) (tags []string, sum string, err error) {
 		return nil, "", fmt.Errorf("read the image %s: %w", file, err)
 	}
 	if len(tags) == 0 {
-		return nil, "", fmt.Errorf("%s is no docker-archive with a tagged image: write it with \"docker save NAME:TAG\" or Image.WriteFile", file)
+		return nil, "", fmt.Errorf(
+			"%s is no docker-archive with a tagged image: write it with \"docker save NAME:TAG\" or Image.WriteFile",
+			file,
+		)
 	}
 	return tags, hex.EncodeToString(h.Sum(nil)), nil
 }

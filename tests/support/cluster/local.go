@@ -65,9 +65,13 @@ func (s *session) save() error {
 // lock keeps two operations on one cluster apart.
 func (l *Local) lock(ctx context.Context) (func(), error) {
 	if os.Geteuid() != 0 {
-		return nil, errors.New("a local cluster makes network namespaces and mounts: run it as root, or set CLUSTER=kind")
+		return nil, errors.New(
+			"a local cluster makes network namespaces and mounts: run it as root, or set CLUSTER=kind",
+		)
 	}
-	return lockFile(ctx, l.layout.lock(), func() { l.say("waiting for another operation on the cluster %s", l.options.Name) })
+	return lockFile(ctx, l.layout.lock(), func() {
+		l.say("waiting for another operation on the cluster %s", l.options.Name)
+	})
 }
 
 // locked runs f on a cluster that is up.
@@ -106,10 +110,16 @@ func (l *Local) session(st *state) (*session, error) {
 		return nil, err
 	}
 	return &session{
-		Local: l, state: st, cgroups: groups, pki: authority,
+		Local:   l,
+		state:   st,
+		cgroups: groups,
+		pki:     authority,
 		plan: plan{
-			network: network{Name: l.options.Name, Octet: st.Octet}, ports: st.Ports,
-			layout: l.layout, bins: l.binaries(), programs: l.binaries().clusterPrograms(),
+			network:  network{Name: l.options.Name, Octet: st.Octet},
+			ports:    st.Ports,
+			layout:   l.layout,
+			bins:     l.binaries(),
+			programs: l.binaries().clusterPrograms(),
 		},
 	}, nil
 }

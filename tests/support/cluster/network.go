@@ -73,7 +73,9 @@ func freeOctet(taken []netip.Prefix) (int, error) {
 			return x, nil
 		}
 	}
-	return 0, fmt.Errorf("every network from 10.210.0.0/16 to 10.249.0.0/16 overlaps one of this machine's: take one away")
+	return 0, fmt.Errorf(
+		"every network from 10.210.0.0/16 to 10.249.0.0/16 overlaps one of this machine's: take one away",
+	)
 }
 
 // machineNetworks are the networks of this machine's interfaces.

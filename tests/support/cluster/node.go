@@ -61,7 +61,9 @@ func (s *session) startNode(ctx context.Context, index int) error {
 	}
 	daemon := func(component string, argv []string) error {
 		return s.ensureRunning(command{
-			name: component + "/" + name, argv: argv, inside: holder.PID,
+			name:    component + "/" + name,
+			argv:    argv,
+			inside:  holder.PID,
 			cgroups: s.cgroups.dirs(s.plan.cgroup(name) + "/daemons"),
 		})
 	}
@@ -90,7 +92,11 @@ func holderName(node string) string { return "namespaces/" + node }
 
 // ensureNamespaces makes the node's cgroup, namespaces and link. fresh tells
 // that they are new, as after a boot.
-func (s *session) ensureNamespaces(ctx context.Context, name string, index int) (holder process, fresh bool, err error) {
+func (s *session) ensureNamespaces(
+	ctx context.Context,
+	name string,
+	index int,
+) (holder process, fresh bool, err error) {
 	s.mu.Lock()
 	holder, ok := s.state.process(holderName(name))
 	s.mu.Unlock()
@@ -113,8 +119,21 @@ func (s *session) ensureNamespaces(ctx context.Context, name string, index int) 
 		}
 	}
 	err = s.ensureRunning(command{
-		name: holderName(name), cgroups: daemons,
-		argv: []string{"unshare", "--net", "--mount", "--propagation", "private", "--", "/bin/sh", "-c", nodeInit, "node-init", s.layout.node(name)},
+		name:    holderName(name),
+		cgroups: daemons,
+		argv: []string{
+			"unshare",
+			"--net",
+			"--mount",
+			"--propagation",
+			"private",
+			"--",
+			"/bin/sh",
+			"-c",
+			nodeInit,
+			"node-init",
+			s.layout.node(name),
+		},
 	})
 	if err != nil {
 		return holder, false, err
@@ -122,10 +141,11 @@ func (s *session) ensureNamespaces(ctx context.Context, name string, index int) 
 	s.mu.Lock()
 	holder, _ = s.state.process(holderName(name))
 	s.mu.Unlock()
-	err = waitFor(ctx, 30*time.Second, "the namespaces of "+name, s.gone(holderName(name)), func(context.Context) error {
-		_, err := os.Stat(s.layout.node(name, "init"))
-		return err
-	})
+	err = waitFor(ctx, 30*time.Second, "the namespaces of "+name,
+		s.gone(holderName(name)), func(context.Context) error {
+			_, err := os.Stat(s.layout.node(name, "init"))
+			return err
+		})
 	if err != nil {
 		return holder, false, err
 	}
@@ -148,11 +168,13 @@ func (s *session) link(ctx context.Context, pid, index int) error {
 	if err := deleteLink(ctx, veth); err != nil {
 		return err
 	}
-	outer := fmt.Sprintf("link add %s type veth peer name eth0 netns %d\nlink set %s master %s up\n", veth, pid, veth, n.bridge())
+	outer := fmt.Sprintf("link add %s type veth peer name eth0 netns %d\nlink set %s master %s up\n",
+		veth, pid, veth, n.bridge())
 	if _, err := run(ctx, outer, "ip", "-batch", "-"); err != nil {
 		return fmt.Errorf("make the link of %s: %w", nodeName(index), err)
 	}
-	inner := fmt.Sprintf("addr add %s/24 dev eth0\nlink set eth0 up\nroute add default via %s\n%s", n.nodeIP(index), n.gateway(), n.peerRoutes(index))
+	inner := fmt.Sprintf("addr add %s/24 dev eth0\nlink set eth0 up\nroute add default via %s\n%s",
+		n.nodeIP(index), n.gateway(), n.peerRoutes(index))
 	if _, err := run(ctx, inner, append(enterNamespaces(pid), "ip", "-batch", "-")...); err != nil {
 		return fmt.Errorf("set up the network of %s: %w", nodeName(index), err)
 	}
@@ -166,7 +188,9 @@ func (s *session) applyCuts(ctx context.Context, n *nodeState) error {
 	if !ok || !holder.alive() {
 		return fmt.Errorf("change the network of %s: it does not run; start it first", name)
 	}
-	if _, err := run(ctx, s.plan.faultRules(n.Cuts), append(enterNamespaces(holder.PID), "nft", "-f", "-")...); err != nil {
+	if _, err := run(
+		ctx, s.plan.faultRules(n.Cuts), append(enterNamespaces(holder.PID), "nft", "-f", "-")...,
+	); err != nil {
 		return fmt.Errorf("change the network of %s: %w", name, err)
 	}
 	word := "up"
@@ -205,7 +229,9 @@ func (s *session) stopNode(ctx context.Context, index int) error {
 }
 
 func (s *session) writeNodeConfig(name string, index int) error {
-	if err := s.pki.issue(name, "system:node:"+name, []string{"system:nodes"}, name, s.plan.network.nodeIP(index)); err != nil {
+	if err := s.pki.issue(
+		name, "system:node:"+name, []string{"system:nodes"}, name, s.plan.network.nodeIP(index),
+	); err != nil {
 		return err
 	}
 	if err := s.pki.kubeconfig(s.layout.config(name), name, s.plan.apiURL()); err != nil {
@@ -228,7 +254,9 @@ func (s *session) writeNodeConfig(name string, index int) error {
 		return err
 	}
 	for _, f := range [][2]string{
-		{"kubelet.yaml", kubelet}, {"kube-proxy.yaml", proxy}, {"cni/10-pods.conflist", cni},
+		{"kubelet.yaml", kubelet},
+		{"kube-proxy.yaml", proxy},
+		{"cni/10-pods.conflist", cni},
 		{"containerd.toml", s.plan.containerdConfig(name, snapshotter)},
 	} {
 		if err := writeFileAtomic(s.layout.node(name, f[0]), []byte(f[1]), 0o644); err != nil {

@@ -82,13 +82,21 @@ func (p plan) kubeletArgs(name string, index int) []string {
 
 func (p plan) kubeProxyConfig(name string) (string, error) {
 	data, err := yaml.Marshal(map[string]any{
-		"apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration",
-		"mode": "nftables", "hostnameOverride": name, "clusterCIDR": p.network.podsCIDR(),
+		"apiVersion":       "kubeproxy.config.k8s.io/v1alpha1",
+		"kind":             "KubeProxyConfiguration",
+		"mode":             "nftables",
+		"hostnameOverride": name,
+		"clusterCIDR":      p.network.podsCIDR(),
 		"detectLocalMode":  "ClusterCIDR",
 		"clientConnection": map[string]any{"kubeconfig": p.layout.config("kube-proxy")},
 		"nftables":         map[string]any{"syncPeriod": "30s", "minSyncPeriod": "100ms"},
 		// The limits belong to the machine, not to a network namespace.
-		"conntrack":   map[string]any{"maxPerCore": 0, "min": 0, "tcpEstablishedTimeout": "0s", "tcpCloseWaitTimeout": "0s"},
+		"conntrack": map[string]any{
+			"maxPerCore":            0,
+			"min":                   0,
+			"tcpEstablishedTimeout": "0s",
+			"tcpCloseWaitTimeout":   "0s",
+		},
 		"oomScoreAdj": 0,
 	})
 	if err != nil {
@@ -142,13 +150,16 @@ func (p plan) containerdArgs(name string) []string {
 // answer of a Service's pod on the same node would not pass the translation.
 func (p plan) cniConfig(index int) (string, error) {
 	data, err := json.MarshalIndent(map[string]any{
-		"cniVersion": "0.4.0", "name": "pods",
+		"cniVersion": "0.4.0",
+		"name":       "pods",
 		"plugins": []map[string]any{{
-			"type": "ptp", "mtu": 1500,
+			"type": "ptp",
+			"mtu":  1500,
 			"ipam": map[string]any{
-				"type": "host-local", "dataDir": "/run/cni-ipam",
-				"routes": []map[string]string{{"dst": "0.0.0.0/0"}},
-				"ranges": [][]map[string]string{{{"subnet": p.network.podCIDR(index)}}},
+				"type":    "host-local",
+				"dataDir": "/run/cni-ipam",
+				"routes":  []map[string]string{{"dst": "0.0.0.0/0"}},
+				"ranges":  [][]map[string]string{{{"subnet": p.network.podCIDR(index)}}},
 			},
 		}},
 	}, "", "  ")

@@ -79,7 +79,9 @@ func (p plan) objects() objects {
 		driver: &storagev1.CSIDriver{
 			ObjectMeta: metav1.ObjectMeta{Name: csi.DriverName},
 			Spec: storagev1.CSIDriverSpec{
-				AttachRequired: &attach, PodInfoOnMount: &podInfo, FSGroupPolicy: &fsGroup,
+				AttachRequired:       &attach,
+				PodInfoOnMount:       &podInfo,
+				FSGroupPolicy:        &fsGroup,
 				VolumeLifecycleModes: []storagev1.VolumeLifecycleMode{storagev1.VolumeLifecyclePersistent},
 			},
 		},
@@ -88,10 +90,17 @@ func (p plan) objects() objects {
 				Name:        StorageClass,
 				Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
 			},
-			Provisioner: csi.DriverName, ReclaimPolicy: &reclaim, VolumeBindingMode: &binding, AllowVolumeExpansion: &grow,
+			Provisioner:          csi.DriverName,
+			ReclaimPolicy:        &reclaim,
+			VolumeBindingMode:    &binding,
+			AllowVolumeExpansion: &grow,
 		},
 		dnsService: &corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "kube-dns", Labels: map[string]string{"k8s-app": "kube-dns"}},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: metav1.NamespaceSystem,
+				Name:      "kube-dns",
+				Labels:    map[string]string{"k8s-app": "kube-dns"},
+			},
 			Spec: corev1.ServiceSpec{
 				ClusterIP: p.network.dnsServiceIP(),
 				Ports: []corev1.ServicePort{
@@ -103,8 +112,12 @@ func (p plan) objects() objects {
 		// CoreDNS is a process of the machine, hence no selector.
 		dnsSlice: &discoveryv1.EndpointSlice{
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: metav1.NamespaceSystem, Name: "kube-dns-machine",
-				Labels: map[string]string{discoveryv1.LabelServiceName: "kube-dns", discoveryv1.LabelManagedBy: "kubectl-mssql-tests"},
+				Namespace: metav1.NamespaceSystem,
+				Name:      "kube-dns-machine",
+				Labels: map[string]string{
+					discoveryv1.LabelServiceName: "kube-dns",
+					discoveryv1.LabelManagedBy:   "kubectl-mssql-tests",
+				},
 			},
 			AddressType: discoveryv1.AddressTypeIPv4,
 			Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{p.network.gateway()}}},

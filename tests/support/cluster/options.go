@@ -125,7 +125,8 @@ func New(o Options) (Cluster, error) {
 	case ModeCurrent:
 		return newCurrent(o), nil
 	default:
-		return nil, fmt.Errorf("%s=%s: unknown kind of cluster, want %s, %s or %s", EnvMode, o.Mode, ModeLocal, ModeKind, ModeCurrent)
+		return nil, fmt.Errorf("%s=%s: unknown kind of cluster, want %s, %s or %s",
+			EnvMode, o.Mode, ModeLocal, ModeKind, ModeCurrent)
 	}
 }
 
@@ -150,7 +151,10 @@ func (o Options) withDefaults() (Options, error) {
 	o.Root = root
 	for _, masked := range maskedDirs() {
 		if within(o.Root, masked) {
-			return o, fmt.Errorf("the cluster's root %s lies below %s, which every node has its own of: set %s to another place", o.Root, masked, EnvRoot)
+			return o, fmt.Errorf(
+				"the cluster's root %s lies below %s, which every node has its own of: set %s to another place",
+				o.Root, masked, EnvRoot,
+			)
 		}
 	}
 	if o.Cache == "" {

@@ -211,11 +211,14 @@ func (b binaries) etcd() supply {
 }
 
 func (b binaries) coredns() supply {
-	return supply{programs: []string{"coredns"}, origins: []origin{
-		b.fromCondaForge("coredns", condaForgeCoreDNS, map[string]string{"coredns": "coredns"}),
-		b.fromCoreDNSRelease(),
-		b.fromSource(corednsTools(), "about a minute"),
-	}}
+	return supply{
+		programs: []string{"coredns"},
+		origins: []origin{
+			b.fromCondaForge("coredns", condaForgeCoreDNS, map[string]string{"coredns": "coredns"}),
+			b.fromCoreDNSRelease(),
+			b.fromSource(corednsTools(), "about a minute"),
+		},
+	}
 }
 
 // clusterPrograms says where the cache has the programs of a local cluster.

@@ -21,7 +21,8 @@ func productSource(ctx context.Context) (moduleSource, error) {
 		m.sums, err = os.ReadFile(filepath.Join(strings.TrimSpace(string(dir)), "go.sum"))
 	}
 	if err != nil {
-		return m, fmt.Errorf("read the product's go.mod, which needs the working directory to be in the project: %w", err)
+		return m, fmt.Errorf("read the product's go.mod, which needs the working directory to be in the project: %w",
+			err)
 	}
 	return m, nil
 }
@@ -45,7 +46,8 @@ func requirePins(ctx context.Context, dir string) error {
 	return err
 }
 
-// pinEdits gives the flags of `go mod edit` that require each pinned module of the graph, and exclude its other versions.
+// pinEdits gives the flags of `go mod edit` that require each pinned module of the graph, and exclude its
+// other versions.
 func pinEdits(mod []byte, graph string) ([]string, error) {
 	var m goMod
 	if err := json.Unmarshal(mod, &m); err != nil {

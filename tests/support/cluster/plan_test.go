@@ -45,7 +45,12 @@ func TestWithin(t *testing.T) {
 		path, dir string
 		want      bool
 	}{
-		{path: "/a/b", dir: "/a", want: true}, {path: "/a", dir: "/a", want: true}, {path: "/ab", dir: "/a", want: false}, {path: "/a/..b", dir: "/a", want: true}, {path: "/", dir: "/a", want: false}, {path: "/a/../c", dir: "/a", want: false},
+		{path: "/a/b", dir: "/a", want: true},
+		{path: "/a", dir: "/a", want: true},
+		{path: "/ab", dir: "/a", want: false},
+		{path: "/a/..b", dir: "/a", want: true},
+		{path: "/", dir: "/a", want: false},
+		{path: "/a/../c", dir: "/a", want: false},
 	} {
 		if got := within(tc.path, tc.dir); got != tc.want {
 			t.Errorf("within(%q, %q) = %t, want %t", tc.path, tc.dir, got, tc.want)
@@ -93,9 +98,13 @@ func TestParseCgroups(t *testing.T) {
 		want     []string
 		bad      bool
 	}{
-		{name: "version 1, two controllers together", in: "30 20 0:1 / /cg/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n" +
-			"31 20 0:2 / /cg/freezer rw shared:3 - cgroup cgroup rw,freezer\n32 20 0:3 / /cg/unified rw - cgroup2 cgroup2 rw\n",
-			want: []string{"/cg/cpu,cpuacct/k/node1", "/cg/freezer/k/node1"}},
+		{
+			name: "version 1, two controllers together",
+			in: "30 20 0:1 / /cg/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n" +
+				"31 20 0:2 / /cg/freezer rw shared:3 - cgroup cgroup rw,freezer\n" +
+				"32 20 0:3 / /cg/unified rw - cgroup2 cgroup2 rw\n",
+			want: []string{"/cg/cpu,cpuacct/k/node1", "/cg/freezer/k/node1"},
+		},
 		{name: "version 2", in: "30 20 0:1 / /cg rw - cgroup2 cgroup2 rw,nsdelegate\n", want: []string{"/cg/k/node1"}},
 		{name: "none", in: "30 20 0:1 / / rw - ext4 /dev/sda rw\n", bad: true},
 	} {
@@ -120,7 +129,8 @@ func TestParseCgroups(t *testing.T) {
 
 func TestParseMountsBelow(t *testing.T) {
 	t.Parallel()
-	in := "1 0 8:1 / / rw - ext4 x rw\n2 1 0:4 / /r/a\\040b rw - tmpfs x rw\n3 2 0:5 / /r/a\\040b/c rw - tmpfs x rw\n4 1 0:6 / /rx rw - tmpfs x rw\nshort\n"
+	in := "1 0 8:1 / / rw - ext4 x rw\n2 1 0:4 / /r/a\\040b rw - tmpfs x rw\n3 2 0:5 / /r/a\\040b/c rw - tmpfs x rw\n" +
+		"4 1 0:6 / /rx rw - tmpfs x rw\nshort\n"
 	if diff := cmp.Diff([]string{"/r/a b", "/r/a b/c"}, parseMountsBelow(in, "/r")); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -136,7 +146,8 @@ func TestGeneratedModule_ReplacesStagingByWhatWasPublished(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "module kubernetes\n\ngo 1.26.0\n\nrequire k8s.io/kubernetes v1.37.2\nrequire k8s.io/api v0.37.2 // indirect\n" +
+	want := "module kubernetes\n\ngo 1.26.0\n\nrequire k8s.io/kubernetes v1.37.2\n" +
+		"require k8s.io/api v0.37.2 // indirect\n" +
 		"require example.org/x v1.2.3 // indirect\nreplace k8s.io/api => k8s.io/api v0.37.2\n"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -148,13 +159,18 @@ func TestGeneratedModule_PinsToTheVersionsOfKubernetes(t *testing.T) {
 	own := `{"Go": "1.26.0",
 		"Require": [{"Path": "k8s.io/api", "Version": "v0.36.1"}, {"Path": "example.org/x", "Version": "v1.9.0"}, {"Path": "example.org/y", "Version": "v1.0.0"}],
 		"Replace": [{"Old": {"Path": "example.org/z"}, "New": {"Path": "example.org/zz", "Version": "v2.0.0"}}]}`
-	got, err := generatedModule(toolset{name: "tool", module: "example.org/tool", version: "v6.4.0"}, []byte(own), []byte(kubernetesGoMod))
+	got, err := generatedModule(toolset{
+		name:    "tool",
+		module:  "example.org/tool",
+		version: "v6.4.0",
+	}, []byte(own), []byte(kubernetesGoMod))
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := "module tool\n\ngo 1.26.0\n\nrequire example.org/tool v6.4.0\nrequire k8s.io/api v0.36.1 // indirect\n" +
 		"require example.org/x v1.9.0 // indirect\nrequire example.org/y v1.0.0 // indirect\n" +
-		"replace example.org/x => example.org/x v1.2.3\nreplace example.org/z => example.org/zz v2.0.0\nreplace k8s.io/api => k8s.io/api v0.37.2\n"
+		"replace example.org/x => example.org/x v1.2.3\nreplace example.org/z => example.org/zz v2.0.0\n" +
+		"replace k8s.io/api => k8s.io/api v0.37.2\n"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -174,9 +190,11 @@ func TestPinEdits_LeaveOnlyThePinnedVersion(t *testing.T) {
 	mod := `{"Replace": [{"Old": {"Path": "example.org/x"}, "New": {"Path": "example.org/x", "Version": "v1.2.3"}},
 		{"Old": {"Path": "example.org/unused"}, "New": {"Path": "example.org/unused", "Version": "v1.0.0"}},
 		{"Old": {"Path": "example.org/z"}, "New": {"Path": "example.org/zz", "Version": "v2.0.0"}}]}`
-	graph := "tool example.org/x@v1.9.0\ntool example.org/z@v1.0.0\nexample.org/z@v1.0.0 example.org/x@v1.2.3\nexample.org/x@v1.9.0 go@1.26.0\n"
+	graph := "tool example.org/x@v1.9.0\ntool example.org/z@v1.0.0\nexample.org/z@v1.0.0 example.org/x@v1.2.3\n" +
+		"example.org/x@v1.9.0 go@1.26.0\n"
 	got, err := pinEdits([]byte(mod), graph)
-	if diff := cmp.Diff([]string{"-exclude=example.org/x@v1.9.0", "-require=example.org/x@v1.2.3"}, got); err != nil || diff != "" {
+	if diff := cmp.Diff([]string{"-exclude=example.org/x@v1.9.0", "-require=example.org/x@v1.2.3"}, got); err != nil ||
+		diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 }
@@ -240,7 +258,11 @@ func TestReadySince_DoesNotTakeAnOldReport(t *testing.T) {
 	}{
 		{name: "no report", node: &corev1.Node{}, want: false},
 		{name: "ready in the report before", node: node(corev1.ConditionTrue, start.Add(-2*time.Second)), want: false},
-		{name: "ready in the second of the start", node: node(corev1.ConditionTrue, start.Truncate(time.Second)), want: true},
+		{
+			name: "ready in the second of the start",
+			node: node(corev1.ConditionTrue, start.Truncate(time.Second)),
+			want: true,
+		},
 		{name: "unknown since", node: node(corev1.ConditionUnknown, start.Add(time.Minute)), want: false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

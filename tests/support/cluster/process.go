@@ -177,7 +177,13 @@ func tail(b []byte, n int) string {
 
 // waitFor polls until cond has no error, the context ends, or gone reports an
 // error that no waiting will mend. The last error of cond is in the result.
-func waitFor(ctx context.Context, limit time.Duration, what string, gone func() error, cond func(context.Context) error) error {
+func waitFor(
+	ctx context.Context,
+	limit time.Duration,
+	what string,
+	gone func() error,
+	cond func(context.Context) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	tick := time.NewTicker(200 * time.Millisecond)

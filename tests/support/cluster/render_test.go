@@ -16,8 +16,17 @@ import (
 func testPlan() plan {
 	return plan{
 		network: network{Name: "kmssql", Octet: 210},
-		ports:   ports{API: 16443, EtcdClient: 12379, EtcdPeer: 12380, ControllerManager: 16257, Scheduler: 16259, DNS: 16053, DNSReady: 16081},
-		layout:  layout{root: "/root-dir"}, bins: binaries{cache: "/cache"},
+		ports: ports{
+			API:               16443,
+			EtcdClient:        12379,
+			EtcdPeer:          12380,
+			ControllerManager: 16257,
+			Scheduler:         16259,
+			DNS:               16053,
+			DNSReady:          16081,
+		},
+		layout: layout{root: "/root-dir"},
+		bins:   binaries{cache: "/cache"},
 		programs: clusterPrograms{
 			kubernetesDir: "/cache/kubernetes-v1.37.2/bin",
 			etcd:          "etcd",
@@ -88,7 +97,10 @@ func TestFaultRules_LoseWhatTheCutsSay(t *testing.T) {
 		{name: "no-cut", cuts: nil},
 		{name: "from-a-node", cuts: []Cut{{From: "node3", Direction: Both}}},
 		{name: "one-way-from-a-node", cuts: []Cut{{From: "node3", Direction: In}}},
-		{name: "from-the-api-and-one-way-to-all", cuts: []Cut{{From: PeerAPI, Direction: Both}, {From: PeerAll, Direction: Out}}},
+		{
+			name: "from-the-api-and-one-way-to-all",
+			cuts: []Cut{{From: PeerAPI, Direction: Both}, {From: PeerAll, Direction: Out}},
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -106,7 +106,8 @@ func loadState(path string) (*state, error) {
 		return nil, fmt.Errorf("read the cluster's state %s: %w; run down, which does without it", path, err)
 	}
 	if s.Version != stateVersion {
-		return nil, fmt.Errorf("the cluster's state %s has version %d, want %d: run down, which does without it", path, s.Version, stateVersion)
+		return nil, fmt.Errorf("the cluster's state %s has version %d, want %d: run down, which does without it",
+			path, s.Version, stateVersion)
 	}
 	return &s, nil
 }

@@ -22,7 +22,10 @@ func TestState_ReadsBackWhatItWrote(t *testing.T) {
 		t.Fatalf("without a file: got %v, %v", got, err)
 	}
 	want := &state{
-		Version: stateVersion, BootID: "b", Octet: 210, Ports: ports{API: 1},
+		Version:   stateVersion,
+		BootID:    "b",
+		Octet:     210,
+		Ports:     ports{API: 1},
 		Nodes:     []nodeState{{Index: 2, Cuts: []Cut{{From: "node1", Direction: In}}}},
 		Processes: []process{{Name: "etcd", PID: 7, Start: 9}},
 	}
@@ -112,7 +115,12 @@ func TestParseStat(t *testing.T) {
 	if err != nil || got != (stat{state: 'S', start: 777}) {
 		t.Errorf("a name with a parenthesis: got %v, %v", got, err)
 	}
-	for _, text := range []string{"", "42 (x", "42 (x) S 1", "42 (x) S 1 42 42 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 many 8 9"} {
+	for _, text := range []string{
+		"",
+		"42 (x",
+		"42 (x) S 1",
+		"42 (x) S 1 42 42 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 many 8 9",
+	} {
 		if _, err := parseStat([]byte(text)); err == nil {
 			t.Errorf("%q: no error", text)
 		}
@@ -213,7 +221,9 @@ func TestSpawn_PassesNoKubeconfigProxyOrCloudCredentialsOn(t *testing.T) {
 		return nil
 	})
 	short, _ := run(t.Context(), "", "env")
-	if all := string(seen) + short; err != nil || strings.Contains(all, "the-users-own") || strings.Count(all, "\nPATH=") == 0 {
+	if all := string(seen) + short; err != nil ||
+		strings.Contains(all, "the-users-own") ||
+		strings.Count(all, "\nPATH=") == 0 {
 		t.Errorf("%v; a variable of the user was passed on: %v", err, strings.Contains(all, "the-users-own"))
 	}
 }

@@ -59,7 +59,10 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 	for _, n := range st.Nodes {
 		name := nodeName(n.Index)
 		ns := NodeStatus{
-			Name: name, State: "running", Ready: ready[name], Cuts: n.Cuts,
+			Name:    name,
+			State:   "running",
+			Ready:   ready[name],
+			Cuts:    n.Cuts,
 			Address: network{Octet: st.Octet}.nodeIP(n.Index),
 		}
 		if h, ok := st.process(holderName(name)); !ok || !h.alive() {

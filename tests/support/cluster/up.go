@@ -111,12 +111,15 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 // programs of our own.
 func (s *session) prepare(ctx context.Context) error {
 	n := s.plan.network
-	if data, err := os.ReadFile("/proc/sys/net/bridge/bridge-nf-call-iptables"); err == nil && strings.TrimSpace(string(data)) == "1" {
-		s.say("note: this machine filters bridges (br_netfilter); should nodes not reach each other, its FORWARD chain drops their packets: allow %s there, or use CLUSTER=kind", n.cidr())
+	if data, err := os.ReadFile("/proc/sys/net/bridge/bridge-nf-call-iptables"); err == nil &&
+		strings.TrimSpace(string(data)) == "1" {
+		s.say("note: this machine filters bridges (br_netfilter); should nodes not reach each other, "+
+			"its FORWARD chain drops their packets: allow %s there, or use CLUSTER=kind", n.cidr())
 	}
 	if !linkExists(n.bridge()) {
 		s.say("making the bridge %s with %s", n.bridge(), n.cidr())
-		batch := fmt.Sprintf("link add %s type bridge\nlink set %s up\naddr add %s/24 dev %s\n", n.bridge(), n.bridge(), n.gateway(), n.bridge())
+		batch := fmt.Sprintf("link add %s type bridge\nlink set %s up\naddr add %s/24 dev %s\n",
+			n.bridge(), n.bridge(), n.gateway(), n.bridge())
 		if _, err := run(ctx, batch, "ip", "-batch", "-"); err != nil {
 			return fmt.Errorf("make the bridge: %w", err)
 		}
@@ -247,10 +250,13 @@ func (s *session) buildOwn(ctx context.Context) error {
 		if err := os.MkdirAll(s.layout.bin(), 0o755); err != nil {
 			return fmt.Errorf("build %s: %w", name, err)
 		}
-		cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out+".new", ownPackage+name)
+		cmd := exec.CommandContext(
+			ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out+".new", ownPackage+name,
+		)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if text, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("build %s, which needs the working directory to be in the project: %w: %s", name, err, tail(text, 2000))
+			return fmt.Errorf("build %s, which needs the working directory to be in the project: %w: %s",
+				name, err, tail(text, 2000))
 		}
 		if err := os.Rename(out+".new", out); err != nil {
 			return fmt.Errorf("build %s: %w", name, err)
@@ -295,9 +301,10 @@ func (s *session) startAddons(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
-	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.gone("csi-controller"), func(ctx context.Context) error {
-		return dial(ctx, "unix", s.layout.csiSocket())
-	})
+	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.gone("csi-controller"),
+		func(ctx context.Context) error {
+			return dial(ctx, "unix", s.layout.csiSocket())
+		})
 	if err != nil || s.state.NoSidecars {
 		return err
 	}
@@ -332,10 +339,13 @@ func (s *session) waitUsable(ctx context.Context) error {
 		}
 	}
 	s.say("waiting for DNS")
-	resolver := &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-		var d net.Dialer
-		return d.DialContext(ctx, network, fmt.Sprintf("%s:%d", s.plan.network.gateway(), s.plan.ports.DNS))
-	}}
+	resolver := &net.Resolver{
+		PreferGo: true,
+		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			var d net.Dialer
+			return d.DialContext(ctx, network, fmt.Sprintf("%s:%d", s.plan.network.gateway(), s.plan.ports.DNS))
+		},
+	}
 	return waitFor(ctx, time.Minute, "DNS", s.gone("coredns"), func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 		defer cancel()

@@ -10,12 +10,19 @@ import (
 	"strings"
 )
 
-// Foreign reports whether an environment variable leads a program to a cluster, a proxy, a registry login or a cloud account.
+// Foreign reports whether an environment variable leads a program to a cluster, a proxy, a registry login
+// or a cloud account.
 func Foreign(name string) bool {
 	name = strings.ToUpper(name)
-	exact := []string{"KUBECONFIG", "USE_EXISTING_CLUSTER", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY", "DOCKER_CONFIG", "DOCKER_AUTH_CONFIG", "REGISTRY_AUTH_FILE"}
-	prefixes := []string{"KUBERNETES_", "HELM_KUBE", "CONTAINERD_", "ETCD_", "AWS_", "AZURE_", "GOOGLE_", "GCE_", "CLOUDSDK_"}
-	return slices.Contains(exact, name) || slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
+	exact := []string{
+		"KUBECONFIG", "USE_EXISTING_CLUSTER", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY", "DOCKER_CONFIG",
+		"DOCKER_AUTH_CONFIG", "REGISTRY_AUTH_FILE",
+	}
+	prefixes := []string{
+		"KUBERNETES_", "HELM_KUBE", "CONTAINERD_", "ETCD_", "AWS_", "AZURE_", "GOOGLE_", "GCE_", "CLOUDSDK_",
+	}
+	return slices.Contains(exact, name) ||
+		slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
 }
 
 // Environ returns the environment of this process without the foreign variables, followed by more.

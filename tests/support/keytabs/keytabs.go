@@ -26,7 +26,9 @@ func File(t testing.TB, keys ...Key) []byte {
 	t.Helper()
 	kt := keytab.New()
 	for _, k := range keys {
-		if err := kt.AddEntry(k.Name, "CORP.TEST", "Any-passw0rd", time.Unix(1800000000, 0), k.Version, k.Type); err != nil {
+		if err := kt.AddEntry(
+			k.Name, "CORP.TEST", "Any-passw0rd", time.Unix(1800000000, 0), k.Version, k.Type,
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -40,5 +42,9 @@ func File(t testing.TB, keys ...Key) []byte {
 // Usable returns a keytab of the account sqluser with one service principal name.
 func Usable(t testing.TB, service string, version uint8) []byte {
 	t.Helper()
-	return File(t, Key{Name: "sqluser", Version: version, Type: AES256}, Key{Name: service, Version: version, Type: AES256})
+	return File(t, Key{Name: "sqluser", Version: version, Type: AES256}, Key{
+		Name:    service,
+		Version: version,
+		Type:    AES256,
+	})
 }

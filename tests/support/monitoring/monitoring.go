@@ -1,4 +1,5 @@
-// Package monitoring reads what `install --monitoring` applies as Prometheus and Grafana would: rules, queries and scrape jobs.
+// Package monitoring reads what `install --monitoring` applies as Prometheus and Grafana would: rules,
+// queries and scrape jobs.
 package monitoring
 
 import (

@@ -25,7 +25,11 @@ func (i Installation) Queries(t *testing.T) []Query {
 	t.Helper()
 	var all []Query
 	for _, r := range i.Rules(t) {
-		all = append(all, Query{Where: r.Alert, Expr: r.Expr, Template: r.Annotations["summary"] + r.Annotations["command"]})
+		all = append(all, Query{
+			Where:    r.Alert,
+			Expr:     r.Expr,
+			Template: r.Annotations["summary"] + r.Annotations["command"],
+		})
 	}
 	for _, d := range i.Dashboards(t) {
 		for _, v := range d.Templating.List {
@@ -59,7 +63,8 @@ var (
 	relabeled = regexp.MustCompile(`, "(\w+)", (?:"\$1", "(\w+)"|"-", "(\w+)", "(\w+)"|"[^"]+\$1", "(\w+)")`)
 )
 
-// Lacks returns the metrics and labels that a query names and m does not have. It knows the PromQL of this repository, not all of it.
+// Lacks returns the metrics and labels that a query names and m does not have. It knows the PromQL of
+// this repository, not all of it.
 func (m Metrics) Lacks(q Query) []string {
 	known := slices.Clone(targetLabels)
 	used := []string{}
@@ -100,7 +105,8 @@ func (m Metrics) Lacks(q Query) []string {
 	return slices.Compact(slices.Sorted(slices.Values(lacks)))
 }
 
-// Clashes returns the metrics with a label that a scrape would rename to exported_…, or that would replace one of the target.
+// Clashes returns the metrics with a label that a scrape would rename to exported_…, or that would
+// replace one of the target.
 // Only the honored labels may do the latter.
 func (m Metrics) Clashes(honored ...string) []string {
 	var out []string

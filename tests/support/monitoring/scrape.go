@@ -61,12 +61,18 @@ func (i Installation) Jobs(t *testing.T, pods []corev1.Pod) []Job {
 			t.Fatal(err)
 		}
 		for _, e := range m.PodMetricsEndpoints {
-			job := Job{Name: u.GetNamespace() + "/" + u.GetName(), Path: e.Path, Interval: e.Interval, HonorLabels: e.HonorLabels}
+			job := Job{
+				Name:        u.GetNamespace() + "/" + u.GetName(),
+				Path:        e.Path,
+				Interval:    e.Interval,
+				HonorLabels: e.HonorLabels,
+			}
 			for _, r := range e.Relabelings {
 				job.Relabelings = append(job.Relabelings, relabeling(r))
 			}
 			for _, p := range pods {
-				if (m.NamespaceSelector.Any || p.Namespace == u.GetNamespace()) && selected.Matches(labels.Set(p.Labels)) {
+				if (m.NamespaceSelector.Any || p.Namespace == u.GetNamespace()) &&
+					selected.Matches(labels.Set(p.Labels)) {
 					job.Targets = append(job.Targets, targetsOf(p, e.Port)...)
 				}
 			}
@@ -84,7 +90,13 @@ func targetsOf(p corev1.Pod, port string) []target {
 			if declared.Name == port && p.Status.PodIP != "" {
 				out = append(out, target{
 					Addresses: []string{net.JoinHostPort(p.Status.PodIP, strconv.Itoa(int(declared.ContainerPort)))},
-					Labels:    map[string]string{"namespace": p.Namespace, "pod": p.Name, "container": c.Name, "endpoint": port, "__meta_kubernetes_pod_ip": p.Status.PodIP},
+					Labels: map[string]string{
+						"namespace":                p.Namespace,
+						"pod":                      p.Name,
+						"container":                c.Name,
+						"endpoint":                 port,
+						"__meta_kubernetes_pod_ip": p.Status.PodIP,
+					},
 				})
 			}
 		}

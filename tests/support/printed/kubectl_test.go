@@ -60,7 +60,9 @@ func (u user) samples(t *testing.T) {
 	}
 	for _, file := range files {
 		file = strings.TrimPrefix(file, "../../../")
-		for _, m := range regexp.MustCompile(`(?m)^# Before it: (.*)$`).FindAllStringSubmatch(printed.Read(t, file), -1) {
+		for _, m := range regexp.MustCompile(
+			`(?m)^# Before it: (.*)$`,
+		).FindAllStringSubmatch(printed.Read(t, file), -1) {
 			u.Run(t, m[1])
 		}
 		if out := u.Run(t, "kubectl apply -f "+file); strings.Contains(out, "Warning") {
@@ -84,7 +86,9 @@ func (u user) samples(t *testing.T) {
 func ofRunbooks() []string {
 	var out []string
 	for _, e := range append(reasons.All(), reasons.ServerErrors()...) {
-		for _, m := range regexp.MustCompile(`(?m)(?:^|: )(kubectl [a-z-].*)$`).FindAllStringSubmatch(strings.Join(slices.Concat(e.Look, e.Do), "\n"), -1) {
+		for _, m := range regexp.MustCompile(
+			`(?m)(?:^|: )(kubectl [a-z-].*)$`,
+		).FindAllStringSubmatch(strings.Join(slices.Concat(e.Look, e.Do), "\n"), -1) {
 			if !strings.HasPrefix(m[1], "kubectl mssql") { // tests/repo/docs parses these
 				out = append(out, m[1])
 			}
@@ -102,8 +106,10 @@ func ofPages(t *testing.T) []string {
 	}
 	var out []string
 	for _, name := range names {
-		if name != "CHANGELOG.md" && !strings.HasPrefix(name, "docs/adr/") && !strings.HasPrefix(name, "tests/") { // these tell of their own time
-			out = append(out, printed.Commands(printed.Read(t, name), `kubectl (?:patch|annotate|label|taint) \w+ \w|kubectl explain \w`)...)
+		// these tell of their own time
+		if name != "CHANGELOG.md" && !strings.HasPrefix(name, "docs/adr/") && !strings.HasPrefix(name, "tests/") {
+			out = append(out, printed.Commands(printed.Read(t, name),
+				`kubectl (?:patch|annotate|label|taint) \w+ \w|kubectl explain \w`)...)
 		}
 	}
 	return out
@@ -133,11 +139,13 @@ func (u user) commands(t *testing.T) {
 		}
 		out, err := u.Try(t, line)
 		// These answers show that kubectl took the command: the test has neither a kubelet nor the Prometheus operator.
-		if strings.Contains(out, "does not have a host assigned") || strings.Contains(out, `resource type "prometheusrules"`) {
+		if strings.Contains(out, "does not have a host assigned") ||
+			strings.Contains(out, `resource type "prometheusrules"`) {
 			continue
 		}
 		if err != nil || strings.Contains(out, "Warning:") {
-			t.Errorf("%s: %v\n%sIf the command needs another object, add it to testdata/objects.yaml.", command, err, out)
+			t.Errorf("%s: %v\n%sIf the command needs another object, add it to testdata/objects.yaml.",
+				command, err, out)
 		}
 		if strings.HasPrefix(line, "kubectl delete") {
 			u.fresh(t)
@@ -145,13 +153,18 @@ func (u user) commands(t *testing.T) {
 	}
 }
 
-// files: connection-string --external and port-forward print a command that fetches the CA into the file that the string names.
+// files: connection-string --external and port-forward print a command that fetches the CA into the file
+// that the string names.
 func (u user) files(t *testing.T) {
 	u.fresh(t)
 	c := connection.Connection{Server: "demo", Namespace: "demo", Secret: "demo"}
 	c.CertificateName = "demo-rw.demo.svc"
 	c.Dir = "."
-	for d, want := range map[connstr.Driver]string{connstr.Go: "the certificate", connstr.ODBC: "the certificate", connstr.JDBC: "the trust store"} {
+	for d, want := range map[connstr.Driver]string{
+		connstr.Go:   "the certificate",
+		connstr.ODBC: "the certificate",
+		connstr.JDBC: "the trust store",
+	} {
 		file, line, _ := strings.Cut(c.Needs(d)[0], ": ")
 		u.Run(t, line)
 		if got, err := os.ReadFile(filepath.Join(u.Dir, file)); err != nil || string(got) != want {

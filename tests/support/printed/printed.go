@@ -43,7 +43,9 @@ func Read(t testing.TB, file string) string {
 // A comment at the end of a line stays.
 func Commands(text, begin string) []string {
 	var out []string
-	for _, m := range regexp.MustCompile("(?m)^ *((?:"+begin+").*)$|`((?:"+begin+")[^`\n]*)`").FindAllStringSubmatch(text, -1) {
+	for _, m := range regexp.MustCompile(
+		"(?m)^ *((?:"+begin+").*)$|`((?:"+begin+")[^`\n]*)`",
+	).FindAllStringSubmatch(text, -1) {
 		out = append(out, m[1]+m[2])
 	}
 	return out
@@ -116,7 +118,9 @@ func (s *Shell) Run(t testing.TB, line string) string {
 func YAML(t testing.TB, file, begin string) []string {
 	t.Helper()
 	var out []string
-	for _, m := range regexp.MustCompile("(?ms)^```yaml\n("+regexp.QuoteMeta(begin)+".*?)^```$").FindAllStringSubmatch(Read(t, file), -1) {
+	for _, m := range regexp.MustCompile(
+		"(?ms)^```yaml\n("+regexp.QuoteMeta(begin)+".*?)^```$",
+	).FindAllStringSubmatch(Read(t, file), -1) {
 		out = append(out, m[1])
 	}
 	if len(out) == 0 {
@@ -128,7 +132,8 @@ func YAML(t testing.TB, file, begin string) []string {
 // Section are the commands in the first shell block below a heading of a file.
 func Section(t testing.TB, file, heading string) []string {
 	t.Helper()
-	m := regexp.MustCompile("(?ms)^#+ " + regexp.QuoteMeta(heading) + "\n.*?^```sh\n(.*?)\n```$").FindStringSubmatch(Read(t, file))
+	m := regexp.MustCompile("(?ms)^#+ " + regexp.QuoteMeta(heading) +
+		"\n.*?^```sh\n(.*?)\n```$").FindStringSubmatch(Read(t, file))
 	if m == nil {
 		t.Fatalf("%s has no commands below the heading %q", file, heading)
 	}

@@ -10,10 +10,12 @@ import (
 
 const translationsPage = "docs/coming-from-another-operator.md"
 
-// translations are the manifests that stand for those of other operators. make e2e-options also waits until they are healthy.
+// translations are the manifests that stand for those of other operators. make e2e-options also waits
+// until they are healthy.
 func (u user) translations(t *testing.T) {
 	for _, example := range printed.YAML(t, translationsPage, "apiVersion:") {
-		if out := u.Run(t, "kubectl apply --dry-run=server -f - <<'END'\n"+example+"END"); strings.Contains(out, "Warning") {
+		if out := u.Run(t,
+			"kubectl apply --dry-run=server -f - <<'END'\n"+example+"END"); strings.Contains(out, "Warning") {
 			t.Error(out)
 		}
 	}
@@ -21,7 +23,9 @@ func (u user) translations(t *testing.T) {
 
 // kustomize replaces the image of both kinds with the two files of that page.
 func (u user) kustomize(t *testing.T) {
-	u.Run(t, "mkdir overlay && for f in availabilitygroup instance; do echo ---; sed 's/server:[^ ]*/server:old/' deploy/samples/$f.yaml; done >overlay/group.yaml")
+	u.Run(t,
+		"mkdir overlay && for f in availabilitygroup instance; do echo ---; "+
+			"sed 's/server:[^ ]*/server:old/' deploy/samples/$f.yaml; done >overlay/group.yaml")
 	for _, file := range []string{"kustomization.yaml", "images.yaml"} {
 		u.Run(t, fmt.Sprintf("cat >overlay/%s <<'END'\n%sEND", file, printed.YAML(t, translationsPage, "# "+file)[0]))
 	}

@@ -12,8 +12,8 @@ import (
 // Commit030 is release 0.3.0, with which the benchmarks compare.
 const Commit030 = "b3146dba1d4cd0ccdab09e9bb26910586fb67a98"
 
-// Release returns the file of the product as it was at a commit. It builds it once into the directory cache, without touching
-// this checkout. The working directory must be in the project.
+// Release returns the file of the product as it was at a commit. It builds it once into the directory cache, without
+// touching this checkout. The working directory must be in the project.
 func Release(ctx context.Context, commit, cache string) (string, error) {
 	binary := filepath.Join(cache, "kubectl-mssql-"+commit[:12], "kubectl-mssql")
 	if _, err := os.Stat(binary); err == nil {
@@ -24,7 +24,8 @@ func Release(ctx context.Context, commit, cache string) (string, error) {
 		return "", fmt.Errorf("find the checkout: %w", err)
 	}
 	if out, err := exec.CommandContext(ctx, "git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("commit %s is not in this clone: %w\n%sget the whole history: git fetch --unshallow", commit[:12], err, out)
+		return "", fmt.Errorf("commit %s is not in this clone: %w\n%sget the whole history: git fetch --unshallow",
+			commit[:12], err, out)
 	}
 	dir, err := os.MkdirTemp("", "kubectl-mssql-release-")
 	if err != nil {

@@ -1,7 +1,7 @@
 // Package rsakeys makes RSA keys for tests that need hundreds of them.
 //
-// Nearly all the time of making a key goes into the search for its two primes, and n primes give n(n-1)/2 keys. So these
-// keys have their full size and all differ, but they share primes, and protect nothing.
+// Nearly all the time of making a key goes into the search for its two primes, and n primes give n(n-1)/2 keys. So
+// these keys have their full size and all differ, but they share primes, and protect nothing.
 package rsakeys
 
 import (
@@ -34,7 +34,8 @@ func New(bits int) (*rsa.PrivateKey, error) {
 		order := new(big.Int).Mul(new(big.Int).Sub(p, one), new(big.Int).Sub(q, one))
 		key := &rsa.PrivateKey{
 			PublicKey: rsa.PublicKey{N: new(big.Int).Mul(p, q), E: exponent},
-			D:         new(big.Int).ModInverse(big.NewInt(exponent), order), Primes: []*big.Int{p, q},
+			D:         new(big.Int).ModInverse(big.NewInt(exponent), order),
+			Primes:    []*big.Int{p, q},
 		}
 		if key.N.BitLen() == bits {
 			key.Precompute()

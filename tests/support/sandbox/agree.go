@@ -22,7 +22,9 @@ import (
 func (s *Sandbox) Agree(ctx context.Context) (err error) {
 	if s.Cluster != nil {
 		if s.Registry != "" || s.PullSecret != "" {
-			fmt.Fprintf(s.Streams.ErrOut, "REGISTRY and PULL_SECRET are not used: with CLUSTER=%s the images are loaded into the nodes.\n", s.Mode)
+			fmt.Fprintf(s.Streams.ErrOut,
+				"REGISTRY and PULL_SECRET are not used: with CLUSTER=%s the images are loaded into the nodes.\n",
+				s.Mode)
 		}
 		s.Registry = ""
 		s.PullSecret = ""
@@ -34,7 +36,9 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 	if s.found, err = s.survey(ctx); err != nil {
 		return err
 	}
-	for _, check := range []func(context.Context) error{s.checkNamespaces, s.checkOperator, s.checkNodes, s.checkStorage, s.checkRegistry} {
+	for _, check := range []func(context.Context) error{
+		s.checkNamespaces, s.checkOperator, s.checkNodes, s.checkStorage, s.checkRegistry,
+	} {
 		if err := check(ctx); err != nil {
 			return err
 		}
@@ -77,7 +81,8 @@ func serversIn(bytes int64) int64 { return (bytes - 512<<20) / (2 << 30) }
 
 func (s *Sandbox) warnOfMemory(who string, room int64) {
 	if room < int64(s.Servers) {
-		s.progress.Warn("%s memory for %d servers of 2Gi, and make %s runs up to %d; without more memory, some will not start or will be killed", who, room, s.Name, s.Servers)
+		s.progress.Warn("%s memory for %d servers of 2Gi, and make %s runs up to %d; without more memory, "+
+			"some will not start or will be killed", who, room, s.Name, s.Servers)
 	}
 }
 
@@ -88,7 +93,8 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 	}
 	var names []string
 	for _, c := range classes.Items {
-		isDefault := c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" || c.Annotations["storageclass.beta.kubernetes.io/is-default-class"] == "true"
+		isDefault := c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" ||
+			c.Annotations["storageclass.beta.kubernetes.io/is-default-class"] == "true"
 		if c.Name == s.StorageClass || (s.StorageClass == "" && isDefault) {
 			return nil
 		}
@@ -108,11 +114,17 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 func (s *Sandbox) checkRegistry(ctx context.Context) (err error) {
 	home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
 	s.images, err = deploy.NewImages(ctx, deploy.Options{
-		Registry: s.Registry, PullSecret: s.PullSecret, Architectures: []string{s.architecture},
-		Args: []string{"--context", s.Context, "-n", s.Namespace}, Logins: deploy.Logins(os.Getenv, home), Streams: s.Streams,
+		Registry:      s.Registry,
+		PullSecret:    s.PullSecret,
+		Architectures: []string{s.architecture},
+		Args:          []string{"--context", s.Context, "-n", s.Namespace},
+		Logins:        deploy.Logins(os.Getenv, home),
+		Streams:       s.Streams,
 	}, s.progress)
 	if err != nil && s.Registry == "" {
-		return exit.Errorf(exit.Of(err), "add REGISTRY=registry.example.com/team, and PULL_SECRET=registry if the nodes need your login there", "%s", err.Error())
+		return exit.Errorf(exit.Of(err),
+			"add REGISTRY=registry.example.com/team, and PULL_SECRET=registry if the nodes need your login there",
+			"%s", err.Error())
 	}
 	return err
 }
@@ -125,7 +137,8 @@ func (s *Sandbox) showPlan() {
 	if s.Fresh && len(s.found.own) > 0 {
 		row("delete", "namespace %s of an earlier run, with its data", s.Namespace)
 	}
-	row("create", "namespace %s: up to %d servers with 2Gi of memory and a volume of %s each, and an S3 server", s.Namespace, s.Servers, s.volumeSize())
+	row("create", "namespace %s: up to %d servers with 2Gi of memory and a volume of %s each, and an S3 server",
+		s.Namespace, s.Servers, s.volumeSize())
 	row("servers", "%s", s.Describe())
 	switch o := s.found.operator; {
 	case o != nil:
@@ -133,7 +146,8 @@ func (s *Sandbox) showPlan() {
 	case s.found.definitions:
 		row("operator", "its own in namespace %s, which watches only %s", s.OperatorNamespace, s.Namespace)
 	default:
-		row("operator", "its own in namespace %s, which watches only %s; and the CRDs", s.OperatorNamespace, s.Namespace)
+		row("operator", "its own in namespace %s, which watches only %s; and the CRDs",
+			s.OperatorNamespace, s.Namespace)
 	}
 	if s.Registry != "" {
 		row("images", "pushed to %s, where they stay", s.Registry)
@@ -148,7 +162,8 @@ func (s *Sandbox) showPlan() {
 func (s *Sandbox) confirm() error {
 	repeat := "CONFIRM=" + advice.Quote(s.Context)
 	if s.Confirm != "" && s.Confirm != s.Context {
-		return exit.Errorf(exit.NotConfirmed, "switch the context, or use "+repeat, "CONFIRM is %q, but the current context is %q; nothing was changed", s.Confirm, s.Context)
+		return exit.Errorf(exit.NotConfirmed, "switch the context, or use "+repeat,
+			"CONFIRM is %q, but the current context is %q; nothing was changed", s.Confirm, s.Context)
 	}
 	return ui.ConfirmYesNo(s.Streams, s.Confirm != "", repeat)
 }

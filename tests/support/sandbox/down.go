@@ -18,10 +18,12 @@ func (s *Sandbox) Down(ctx context.Context) error {
 			return err
 		}
 		if len(found.own) == 0 {
-			fmt.Fprintf(s.Streams.ErrOut, "The cluster of context %s has nothing that make %s has created.\n", s.Context, s.Name)
+			fmt.Fprintf(s.Streams.ErrOut, "The cluster of context %s has nothing that make %s has created.\n",
+				s.Context, s.Name)
 			return nil
 		}
-		fmt.Fprintf(s.Streams.ErrOut, "Delete from the cluster of context %s (%s), with all servers and data: namespace %s\n",
+		fmt.Fprintf(s.Streams.ErrOut,
+			"Delete from the cluster of context %s (%s), with all servers and data: namespace %s\n",
 			s.Context, s.Config.Host, strings.Join(slices.Sorted(maps.Keys(found.own)), " and "))
 		if err := s.confirm(); err != nil {
 			return err
@@ -68,8 +70,11 @@ func (s *Sandbox) warnOfVolumes(ctx context.Context) {
 		s.progress.Warn("cannot tell whether volumes are left: %v", err)
 	}
 	for _, v := range volumes.Items {
-		if c := v.Spec.ClaimRef; c != nil && c.Namespace == s.Namespace && v.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain {
-			s.progress.Warn("PersistentVolume %s has the reclaim policy Retain; delete it and its disk yourself", v.Name)
+		if c := v.Spec.ClaimRef; c != nil &&
+			c.Namespace == s.Namespace &&
+			v.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain {
+			s.progress.Warn("PersistentVolume %s has the reclaim policy Retain; delete it and its disk yourself",
+				v.Name)
 		}
 	}
 }

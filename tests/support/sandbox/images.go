@@ -94,12 +94,15 @@ func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
 		return "", err
 	}
 	tag := manifests.Default().Image
-	return s.deliver(ctx, version.Get().Version, tag, func(w io.Writer) error { return operatorimage.WriteArchive(w, tag, product) })
+	return s.deliver(ctx, version.Get().Version, tag, func(w io.Writer) error {
+		return operatorimage.WriteArchive(w, tag, product)
+	})
 }
 
 func (s *Sandbox) compile(ctx context.Context, what string, packages ...string) error {
 	s.progress.Step("compiling %s", what)
-	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-trimpath", "-ldflags", s.LDFlags, "-o", s.path("linux") + "/"}, packages...)...)
+	cmd := exec.CommandContext(ctx, "go",
+		append([]string{"build", "-trimpath", "-ldflags", s.LDFlags, "-o", s.path("linux") + "/"}, packages...)...)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB")
 	cmd.Env = append(cmd.Env, "GOOS=linux", "GOARCH="+s.architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -108,8 +111,8 @@ func (s *Sandbox) compile(ctx context.Context, what string, packages ...string) 
 	return nil
 }
 
-// deliver gives the nodes the archive that write produces. On the sandbox's own cluster the image keeps its tag; elsewhere it
-// gets one that begins with label.
+// deliver gives the nodes the archive that write produces. On the sandbox's own cluster the image keeps its tag;
+// elsewhere it gets one that begins with label.
 func (s *Sandbox) deliver(ctx context.Context, label, tag string, write func(io.Writer) error) (string, error) {
 	archive, err := os.Create(s.path(s.Name + "-" + label + ".tar"))
 	if err != nil {

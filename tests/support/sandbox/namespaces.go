@@ -19,13 +19,15 @@ import (
 const (
 	// labelSandbox has the name of the sandbox that has created a namespace.
 	labelSandbox = v1alpha1.Group + "/sandbox"
-	// annotationDefinitions is on an operator's namespace if a sandbox has created the CRDs. The last such operator removes them.
+	// annotationDefinitions is on an operator's namespace if a sandbox has created the CRDs. The last
+	// such operator removes them.
 	annotationDefinitions = v1alpha1.Group + "/sandbox-created-crds"
 )
 
 // survey is what the user's cluster has.
 type survey struct {
-	// own are the namespaces that this sandbox has created, by name. taken is one of their names that somebody else uses.
+	// own are the namespaces that this sandbox has created, by name. taken is one of their names that
+	// somebody else uses.
 	own   map[string]*corev1.Namespace
 	taken string
 	// operator is not this sandbox's, and watches its namespace.
@@ -40,11 +42,13 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 	found := survey{own: map[string]*corev1.Namespace{}}
 	var namespaces corev1.NamespaceList
 	if err := s.Client.List(ctx, &namespaces); err != nil {
-		return found, exit.Errorf(exit.Of(err), "check that kubectl get namespaces works: this needs the rights of a cluster administrator",
+		return found, exit.Errorf(exit.Of(err),
+			"check that kubectl get namespaces works: this needs the rights of a cluster administrator",
 			"cannot read the cluster of context %s: %w", s.Context, err)
 	}
 	for i, n := range namespaces.Items {
-		found.sandboxed = found.sandboxed || (n.Labels[labelSandbox] != "" && n.Annotations[annotationDefinitions] == "true")
+		found.sandboxed = found.sandboxed ||
+			(n.Labels[labelSandbox] != "" && n.Annotations[annotationDefinitions] == "true")
 		switch {
 		case n.Name != s.Namespace && n.Name != s.OperatorNamespace:
 		case n.Labels[labelSandbox] == s.Name:
@@ -65,7 +69,11 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 			found.operator = &operators[i]
 		}
 	}
-	err = s.Client.Get(ctx, client.ObjectKey{Name: "sqlserveravailabilitygroups." + v1alpha1.Group}, &apiextensionsv1.CustomResourceDefinition{})
+	err = s.Client.Get(
+		ctx,
+		client.ObjectKey{Name: "sqlserveravailabilitygroups." + v1alpha1.Group},
+		&apiextensionsv1.CustomResourceDefinition{},
+	)
 	found.definitions = err == nil
 	return found, client.IgnoreNotFound(err)
 }
@@ -77,7 +85,8 @@ func (s *Sandbox) checkNamespaces(context.Context) error {
 	}
 	for name, n := range s.found.own {
 		if n.DeletionTimestamp != nil && !s.Fresh {
-			return exit.Errorf(exit.Conflict, "finish that first: "+s.DownCommand(), "namespace %s is being deleted", name)
+			return exit.Errorf(exit.Conflict, "finish that first: "+s.DownCommand(),
+				"namespace %s is being deleted", name)
 		}
 	}
 	return nil
@@ -86,7 +95,13 @@ func (s *Sandbox) checkNamespaces(context.Context) error {
 // createNamespace creates a namespace with the pull Secret on the user's cluster, unless an earlier run has.
 func (s *Sandbox) createNamespace(ctx context.Context, name string, annotations map[string]string) error {
 	if s.found.own[name] == nil {
-		n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{labelSandbox: s.Name}, Annotations: annotations}}
+		n := &corev1.Namespace{
+			ObjectMeta: metav1.ObjectMeta{
+				Name:        name,
+				Labels:      map[string]string{labelSandbox: s.Name},
+				Annotations: annotations,
+			},
+		}
 		if err := s.Client.Create(ctx, n); err != nil {
 			return fmt.Errorf("create namespace %s: %w", name, err)
 		}
@@ -107,7 +122,11 @@ func (s *Sandbox) deleteNamespace(ctx context.Context, name string) error {
 		}
 	}
 	if err := s.WaitGone(ctx, n); err != nil {
-		return exit.With(exit.Timeout, fmt.Sprintf("kubectl describe namespace %s says what it waits for; then run %s", name, s.DownCommand()), err)
+		return exit.With(
+			exit.Timeout,
+			fmt.Sprintf("kubectl describe namespace %s says what it waits for; then run %s", name, s.DownCommand()),
+			err,
+		)
 	}
 	s.progress.Done("deleted namespace %s", name)
 	return nil

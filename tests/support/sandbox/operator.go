@@ -16,13 +16,17 @@ import (
 
 // checkOperator refuses an operator that cannot do the work, and an installation that would change the CRDs of others.
 func (s *Sandbox) checkOperator(ctx context.Context) error {
-	hint := fmt.Sprintf("upgrade the installation yourself with make deploy, or use a new cluster: make %s CLUSTER=kind", s.Name)
+	hint := fmt.Sprintf(
+		"upgrade the installation yourself with make deploy, or use a new cluster: make %s CLUSTER=kind", s.Name,
+	)
 	if o := s.found.operator; o != nil {
 		if v, err := installation.Parse(o.Version); err == nil && v.LessThan(utilversion.MustParseSemantic("0.3.0-0")) {
-			return exit.Errorf(exit.Incompatible, hint, "the operator in namespace %s has version %s, which takes no backups", o.Namespace, o.Version)
+			return exit.Errorf(exit.Incompatible, hint,
+				"the operator in namespace %s has version %s, which takes no backups", o.Namespace, o.Version)
 		}
 		if ready, _ := o.Replicas(); ready == 0 {
-			return exit.Errorf(exit.Refused, "bin/kubectl-mssql check says why", "the operator in namespace %s would manage the servers, and it is not running", o.Namespace)
+			return exit.Errorf(exit.Refused, "bin/kubectl-mssql check says why",
+				"the operator in namespace %s would manage the servers, and it is not running", o.Namespace)
 		}
 		return nil
 	}
@@ -33,14 +37,18 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	tried, err := manifests.Apply(ctx, s.Client, definitions, manifests.ApplyOptions{DryRun: true, ForceConflicts: true})
+	tried, err := manifests.Apply(ctx, s.Client, definitions, manifests.ApplyOptions{
+		DryRun:         true,
+		ForceConflicts: true,
+	})
 	if err != nil {
 		return err
 	}
 	for _, a := range tried {
 		if a.Before == nil || !equality.Semantic.DeepEqual(a.Before.Object["spec"], a.Object.Object["spec"]) {
 			return exit.Errorf(exit.Refused, "let an operator watch that namespace too, "+hint,
-				"no operator watches namespace %s, and a new one would change %s, which another installation has created", s.Namespace, manifests.Describe(a.Object))
+				"no operator watches namespace %s, and a new one would change %s, "+
+					"which another installation has created", s.Namespace, manifests.Describe(a.Object))
 		}
 	}
 	return nil
@@ -60,7 +68,9 @@ func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 	args := append([]string{"install", "--image", image}, s.pullFlags()...)
 	if s.Cluster == nil {
 		created := strconv.FormatBool(!s.found.definitions || s.found.sandboxed)
-		if err := s.createNamespace(ctx, s.OperatorNamespace, map[string]string{annotationDefinitions: created}); err != nil {
+		if err := s.createNamespace(ctx, s.OperatorNamespace, map[string]string{
+			annotationDefinitions: created,
+		}); err != nil {
 			return err
 		}
 		args = append(args, "-n", s.OperatorNamespace, "--watch-namespaces", s.Namespace)
@@ -78,7 +88,8 @@ func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// uninstall removes the sandbox's own operator, and the CRDs if a sandbox has created them and nobody has begun to use them.
+// uninstall removes the sandbox's own operator, and the CRDs if a sandbox has created them and nobody has
+// begun to use them.
 func (s *Sandbox) uninstall(ctx context.Context) error {
 	if s.found.own[s.OperatorNamespace] == nil {
 		return nil

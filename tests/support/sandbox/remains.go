@@ -39,7 +39,8 @@ func (s *Sandbox) showRemains(ctx context.Context) {
 	}
 
 	if packages := strings.Fields(string(out)); len(packages) > 0 {
-		row("packages", "those that the demo or the tests have installed, with their services disabled; to remove them:")
+		row("packages",
+			"those that the demo or the tests have installed, with their services disabled; to remove them:")
 		row("", "apt-get purge "+strings.Join(packages, " "))
 	}
 }

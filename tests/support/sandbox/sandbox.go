@@ -1,7 +1,7 @@
 // Package sandbox prepares what the demo and the smoke test run in: a cluster, images, an S3 server and the operator.
 //
-// A cluster that it creates is its own, and is removed whole. On the user's cluster it asks first, writes only to namespaces that
-// it has created and labeled, and changes no operator and no CRD that it finds.
+// A cluster that it creates is its own, and is removed whole. On the user's cluster it asks first, writes only to
+// namespaces that it has created and labeled, and changes no operator and no CRD that it finds.
 package sandbox
 
 import (
@@ -34,8 +34,8 @@ import (
 
 // Options of a sandbox. docs/contributing/trying.md describes those that are variables of make.
 type Options struct {
-	// Name is the target of make, and ClusterName that of a cluster that the sandbox creates. It wins over the environment,
-	// which can name a cluster that the user wants to keep.
+	// Name is the target of make, and ClusterName that of a cluster that the sandbox creates. It wins over the
+	// environment, which can name a cluster that the user wants to keep.
 	Name, ClusterName string
 	// Servers is the most that run at one time.
 	Servers int
@@ -116,7 +116,8 @@ func (s *Sandbox) connect() (err error) {
 	}
 	s.Context, _ = f.Pinned()
 	if s.Context == "" {
-		return exit.Errorf(exit.Usage, "choose one: kubectl config use-context NAME", "the kubeconfig has no current context")
+		return exit.Errorf(exit.Usage, "choose one: kubectl config use-context NAME",
+			"the kubeconfig has no current context")
 	}
 	s.Client, err = f.Client()
 	return err
@@ -184,7 +185,9 @@ func (s *Sandbox) Plugin(ctx context.Context, out io.Writer, args ...string) *ex
 		cmd.Env = isolate.Environ("KUBECONFIG=" + s.Cluster.Kubeconfig())
 	}
 	// The user's own password would take the place of that of sa.
-	cmd.Env = slices.DeleteFunc(cmd.Env, func(entry string) bool { return entry == "MSSQL_PASSWORD="+os.Getenv("MSSQL_PASSWORD") })
+	cmd.Env = slices.DeleteFunc(cmd.Env, func(entry string) bool {
+		return entry == "MSSQL_PASSWORD="+os.Getenv("MSSQL_PASSWORD")
+	})
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Stdout = out
 	cmd.Stderr = out
@@ -194,7 +197,17 @@ func (s *Sandbox) Plugin(ctx context.Context, out io.Writer, args ...string) *ex
 
 // ServerFlags are those of every create. The time covers the first pull of Microsoft's image.
 func (s *Sandbox) ServerFlags() []string {
-	flags := []string{"--accept-eula", "--image", s.server, "--image-pull-policy", "IfNotPresent", "--storage", s.volumeSize(), "--timeout", "20m"}
+	flags := []string{
+		"--accept-eula",
+		"--image",
+		s.server,
+		"--image-pull-policy",
+		"IfNotPresent",
+		"--storage",
+		s.volumeSize(),
+		"--timeout",
+		"20m",
+	}
 	if s.StorageClass != "" {
 		flags = append(flags, "--storage-class", s.StorageClass)
 	}

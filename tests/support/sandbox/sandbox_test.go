@@ -39,7 +39,8 @@ func newUser(t *testing.T) *user {
 		t.Fatal(err)
 	}
 	// No pod starts here, so install must not wait for one.
-	const wrapper = "#!/bin/sh\ncase \" $* \" in *' install '*) set -- \"$@\" --wait=false --preflight=false ;; esac\nexec \"$(dirname \"$0\")/plugin\" \"$@\"\n"
+	const wrapper = "#!/bin/sh\ncase \" $* \" in *' install '*) set -- \"$@\" --wait=false --preflight=false ;; " +
+		"esac\nexec \"$(dirname \"$0\")/plugin\" \"$@\"\n"
 	if err := os.WriteFile(filepath.Join(u.Dir, "kubectl-mssql"), []byte(wrapper), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -50,10 +51,19 @@ func newUser(t *testing.T) *user {
 		t.Setenv(name, u.Dir)
 	}
 	t.Setenv("REGISTRY_AUTH_FILE", "")
-	u.Run(t, `mkdir sandbox; echo '{"apiVersion":"storage.k8s.io/v1","kind":"StorageClass","metadata":{"name":"fast"},"provisioner":"example.com/x"}' | kubectl create -f -`)
+	u.Run(
+		t,
+		`mkdir sandbox; echo '{"apiVersion":"storage.k8s.io/v1","kind":"StorageClass","metadata":{"name":"fast"},"provisioner":"example.com/x"}' | kubectl create -f -`,
+	)
 	u.options = Options{
-		Mode: cluster.ModeCurrent, Servers: 3, Bin: u.Dir, StorageClass: "fast", Confirm: strings.TrimSpace(u.Run(t, "kubectl config current-context")),
-		ServerImage: "example.com/server:1", OperatorImage: "example.com/operator:new", Registry: strings.TrimPrefix(images.URL, "http://"),
+		Mode:          cluster.ModeCurrent,
+		Servers:       3,
+		Bin:           u.Dir,
+		StorageClass:  "fast",
+		Confirm:       strings.TrimSpace(u.Run(t, "kubectl config current-context")),
+		ServerImage:   "example.com/server:1",
+		OperatorImage: "example.com/operator:new",
+		Registry:      strings.TrimPrefix(images.URL, "http://"),
 	}
 	u.options.Streams, _, _, u.said = iostreams.Test()
 	return u
@@ -89,7 +99,11 @@ func (u *user) sandbox(t *testing.T, name string) *Sandbox {
 func (u *user) up(t *testing.T, name string) {
 	t.Helper()
 	s := u.sandbox(t, name)
-	for _, step := range []func(context.Context) error{s.Agree, s.Open, func(ctx context.Context) error { return s.InstallOperator(ctx, u.said) }} {
+	for _, step := range []func(context.Context) error{
+		s.Agree,
+		s.Open,
+		func(ctx context.Context) error { return s.InstallOperator(ctx, u.said) },
+	} {
 		if err := step(t.Context()); err != nil {
 			t.Fatalf("%v\n%s", err, u.said)
 		}
@@ -154,11 +168,15 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 	t.Run("two sandboxes leave nothing, whichever has created the CRDs", func(t *testing.T) {
 		defer u.unchanged(t)()
 		u.up(t, "demo")
-		if !strings.Contains(u.said.String(), "context "+u.options.Confirm) || !strings.Contains(u.said.String(), "memory for 0 servers") {
+		if !strings.Contains(u.said.String(), "context "+u.options.Confirm) ||
+			!strings.Contains(u.said.String(), "memory for 0 servers") {
 			t.Errorf("the plan does not name the context, or the lack of memory:\n%s", u.said)
 		}
 		for namespace, want := range map[string]string{"mssql-demo": "yes", "default": "no"} {
-			if got, _ := u.Try(t, "kubectl auth can-i get secrets --as system:serviceaccount:mssql-demo-system:kubectl-mssql-controller -n "+namespace); strings.TrimSpace(got) != want {
+			if got, _ := u.Try(t,
+				"kubectl auth can-i get secrets --as "+
+					"system:serviceaccount:mssql-demo-system:kubectl-mssql-controller -n "+
+					namespace); strings.TrimSpace(got) != want {
 				t.Errorf("may the operator read the Secrets of %s? %s", namespace, got)
 			}
 		}
@@ -171,7 +189,10 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 	t.Run("an operator that is there is used as it is", func(t *testing.T) {
 		u.Run(t, "./kubectl-mssql install --image example.com/theirs:0.3.0")
 		u.refused(t, u.sandbox(t, "demo"), exit.Refused, "is not running")
-		u.Run(t, `kubectl -n mssql-system patch deployment kubectl-mssql-controller --subresource status -p '{"status":{"replicas":2,"readyReplicas":2}}'`)
+		u.Run(
+			t,
+			`kubectl -n mssql-system patch deployment kubectl-mssql-controller --subresource status -p '{"status":{"replicas":2,"readyReplicas":2}}'`,
+		)
 		defer u.unchanged(t)()
 		u.up(t, "demo")
 		u.down(t, "demo")
@@ -183,7 +204,10 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 		u.down(t, "demo")
 	})
 	t.Run("CRDs of another version are not replaced", func(t *testing.T) {
-		u.Run(t, `kubectl patch crd sqlserverlogins.kubectl-mssql.io --type json -p '[{"op":"remove","path":"/spec/versions/0/additionalPrinterColumns/0"}]'`)
+		u.Run(
+			t,
+			`kubectl patch crd sqlserverlogins.kubectl-mssql.io --type json -p '[{"op":"remove","path":"/spec/versions/0/additionalPrinterColumns/0"}]'`,
+		)
 		u.refused(t, u.sandbox(t, "demo"), exit.Refused, "would change")
 	})
 	t.Run("the store is in the sandbox's namespace, with a key of its own", func(t *testing.T) {
@@ -192,7 +216,12 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for kind, o := range map[string]client.Object{"Secret": &st.keys, "PersistentVolumeClaim": &st.volume, "Service": &st.service, "Deployment": &st.deployment} {
+		for kind, o := range map[string]client.Object{
+			"Secret":                &st.keys,
+			"PersistentVolumeClaim": &st.volume,
+			"Service":               &st.service,
+			"Deployment":            &st.deployment,
+		} {
 			if got := o.GetObjectKind().GroupVersionKind().Kind; got != kind || o.GetNamespace() != "mssql-demo" {
 				t.Errorf("the %s is a %s in namespace %s", kind, got, o.GetNamespace())
 			}

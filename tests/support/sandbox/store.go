@@ -120,12 +120,16 @@ func (s *Sandbox) readStore(image string) (*store, error) {
 // fitStore compares the store with its namespace, and with what an earlier run has left there.
 func (s *Sandbox) fitStore(ctx context.Context, st *store) error {
 	var namespace corev1.Namespace
-	if s.Client.Get(ctx, client.ObjectKey{Name: s.StoreNamespace}, &namespace) == nil && namespace.Annotations["openshift.io/sa.scc.uid-range"] != "" {
+	if s.Client.Get(ctx, client.ObjectKey{Name: s.StoreNamespace}, &namespace) == nil &&
+		namespace.Annotations["openshift.io/sa.scc.uid-range"] != "" {
 		st.deployment.Spec.Template.Spec.SecurityContext.FSGroup = nil // OpenShift assigns one
 	}
 	var earlier corev1.PersistentVolumeClaim
-	if s.StorageClass != "" && s.Client.Get(ctx, client.ObjectKeyFromObject(&st.volume), &earlier) == nil && ptr.Deref(earlier.Spec.StorageClassName, "") != s.StorageClass {
-		return exit.Errorf(exit.Conflict, "remove it first: "+s.DownCommand(), "an earlier run has volumes of another StorageClass than %s", s.StorageClass)
+	if s.StorageClass != "" &&
+		s.Client.Get(ctx, client.ObjectKeyFromObject(&st.volume), &earlier) == nil &&
+		ptr.Deref(earlier.Spec.StorageClassName, "") != s.StorageClass {
+		return exit.Errorf(exit.Conflict, "remove it first: "+s.DownCommand(),
+			"an earlier run has volumes of another StorageClass than %s", s.StorageClass)
 	}
 	return nil
 }
@@ -143,7 +147,9 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 	err := wait.PollUntilContextTimeout(ctx, time.Second, limit, true, func(ctx context.Context) (bool, error) {
 		var pods corev1.PodList
 		read := s.Client.Get(ctx, client.ObjectKeyFromObject(d), d) == nil &&
-			s.Client.List(ctx, &pods, client.InNamespace(d.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels)) == nil
+			s.Client.List(
+				ctx, &pods, client.InNamespace(d.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels),
+			) == nil
 		for _, c := range d.Status.Conditions {
 			if c.Type == appsv1.DeploymentReplicaFailure {
 				s.progress.Step("waiting for the S3 server: %s", c.Message)
@@ -153,12 +159,17 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 			return false, nil
 		}
 		if failure, verdict := pulls.See(pods.Items, time.Now()); verdict == imagepull.Hopeless {
-			return false, exit.With(exit.Unexpected, "the nodes must reach REGISTRY under the same name; if they need your login there, add PULL_SECRET=registry", failure)
+			return false, exit.With(exit.Unexpected,
+				"the nodes must reach REGISTRY under the same name; if they need your login there, "+
+					"add PULL_SECRET=registry", failure)
 		}
 		return d.Status.ReadyReplicas > 0, nil
 	})
 	if wait.Interrupted(err) {
-		return exit.Errorf(exit.Timeout, fmt.Sprintf("kubectl get events -n %[1]s, or kubectl logs deployment/s3 -n %[1]s, says why", d.Namespace), "the S3 server is not ready after %s", limit)
+		return exit.Errorf(exit.Timeout,
+			fmt.Sprintf("kubectl get events -n %[1]s, or kubectl logs deployment/s3 -n %[1]s, says why", d.Namespace),
+			"the S3 server is not ready after %s",
+			limit)
 	}
 	return err
 }

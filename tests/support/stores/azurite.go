@@ -68,7 +68,12 @@ func (a *Azurite) Location(prefix string) backup.Location {
 // SAS returns a token for a container with permissions such as "rwdl".
 func (a *Azurite) SAS(t testing.TB, name, permissions string, from, to time.Time) string {
 	t.Helper()
-	q, err := sas.BlobSignatureValues{ContainerName: name, Permissions: permissions, StartTime: from.UTC(), ExpiryTime: to.UTC()}.SignWithSharedKey(a.key)
+	q, err := sas.BlobSignatureValues{
+		ContainerName: name,
+		Permissions:   permissions,
+		StartTime:     from.UTC(),
+		ExpiryTime:    to.UTC(),
+	}.SignWithSharedKey(a.key)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,10 +33,19 @@ func Certificate(t testing.TB) (ca, certificate, key []byte) {
 	from := time.Now().Add(-time.Hour)
 	to := time.Now().Add(24 * time.Hour)
 	root := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "test CA"}, NotBefore: from, NotAfter: to,
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+		Subject:               pkix.Name{CommonName: "test CA"},
+		NotBefore:             from,
+		NotAfter:              to,
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
 	}
-	leaf := &x509.Certificate{Subject: pkix.Name{CommonName: "store"}, NotBefore: from, NotAfter: to, IPAddresses: []net.IP{net.ParseIP(loopback)}}
+	leaf := &x509.Certificate{
+		Subject:     pkix.Name{CommonName: "store"},
+		NotBefore:   from,
+		NotAfter:    to,
+		IPAddresses: []net.IP{net.ParseIP(loopback)},
+	}
 	return encode("CERTIFICATE")(x509.CreateCertificate(rand.Reader, root, root, keys[0].Public(), keys[0])),
 		encode("CERTIFICATE")(x509.CreateCertificate(rand.Reader, leaf, root, keys[1].Public(), keys[0])),
 		encode("PRIVATE KEY")(x509.MarshalPKCS8PrivateKey(keys[1]))

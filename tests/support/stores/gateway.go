@@ -76,7 +76,9 @@ func (g *Gateway) Start(t testing.TB) {
 	t.Helper()
 	program, _ := GatewayProgram(t)
 	g.process = serve(t, g.Share, []string{
-		"PATH=" + filepath.Dir(program) + string(os.PathListSeparator) + os.Getenv("PATH"), "VGW_PORT=" + g.address, "AWS_EC2_METADATA_DISABLED=true",
+		"PATH=" + filepath.Dir(program) + string(os.PathListSeparator) + os.Getenv("PATH"),
+		"VGW_PORT=" + g.address,
+		"AWS_EC2_METADATA_DISABLED=true",
 		"ROOT_ACCESS_KEY_ID=" + string(Admin), "ROOT_SECRET_ACCESS_KEY=" + Admin.SecretKey(),
 	}, containerOf(t, "gateway.yaml").Command, func() error {
 		c, err := net.DialTimeout("tcp", g.address, time.Second)
@@ -89,7 +91,9 @@ func (g *Gateway) Start(t testing.TB) {
 
 // Credentials are for a prefix in the sample's bucket.
 func (g *Gateway) Credentials(prefix string) backup.Credentials {
-	return Admin.For(backup.Location{S3: &backup.S3{Endpoint: "http://" + g.address, Bucket: shareBucket, Prefix: prefix}})
+	return Admin.For(backup.Location{
+		S3: &backup.S3{Endpoint: "http://" + g.address, Bucket: shareBucket, Prefix: prefix},
+	})
 }
 
 // PeakMiB is the most resident memory that the gateway has had.

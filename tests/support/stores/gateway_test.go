@@ -26,7 +26,9 @@ func startGateway(t *testing.T) *stores.Gateway {
 func TestGateway(t *testing.T) {
 	g := startGateway(t)
 	t.Run("Conformance", func(t *testing.T) {
-		storetest.Conformance(t, twoParts, func(t *testing.T) store.Store { return open(t, g.Credentials(rand.Text())) })
+		storetest.Conformance(t, twoParts, func(t *testing.T) store.Store {
+			return open(t, g.Credentials(rand.Text()))
+		})
 	})
 	t.Run("ManyKeys", func(t *testing.T) { manyKeys(t, open(t, g.Credentials("many")), 1010) })
 }
@@ -61,7 +63,9 @@ func TestGateway_KilledInMidUploadLeavesNoShortFile(t *testing.T) {
 			upload := func() error { return s.Upload(ctx, "full.bak", bytes.NewReader(data), int64(len(data)), nil) }
 			done := make(chan error, 1)
 			go func() { done <- upload() }()
-			for found := []string(nil); len(found) == 0; found, _ = filepath.Glob(filepath.Join(g.Objects, ".sgwtmp", unfinished)) {
+			for found := []string(nil); len(found) == 0; found, _ = filepath.Glob(
+				filepath.Join(g.Objects, ".sgwtmp", unfinished),
+			) {
 				if len(done) > 0 {
 					t.Fatal("the upload has ended before the kill:", <-done)
 				}
@@ -81,12 +85,13 @@ func TestGateway_KilledInMidUploadLeavesNoShortFile(t *testing.T) {
 					t.Errorf("%s has %d of %d bytes, or other ones: %v", name, len(got), len(want), err)
 				}
 			}
-			must(t, filepath.WalkDir(filepath.Join(g.Objects, ".sgwtmp"), func(path string, e fs.DirEntry, err error) error {
-				if err == nil && !e.IsDir() {
-					t.Error("left on the share:", path)
-				}
-				return err
-			}))
+			must(t, filepath.WalkDir(filepath.Join(g.Objects, ".sgwtmp"),
+				func(path string, e fs.DirEntry, err error) error {
+					if err == nil && !e.IsDir() {
+						t.Error("left on the share:", path)
+					}
+					return err
+				}))
 		})
 	}
 }

@@ -37,8 +37,8 @@ func TestTransferProcess(t *testing.T) {
 	must(t, transfer.Serve(t.Context(), os.Stdin, os.Stdout, cloud.Open))
 }
 
-// line is a proxy before a store. It breaks all connections when a number of parts has passed, and then answers like an ingress
-// without a backend, so that the transfer fails at once and not after half a minute of retries.
+// line is a proxy before a store. It breaks all connections when a number of parts has passed, and then answers like an
+// ingress without a backend, so that the transfer fails at once and not after half a minute of retries.
 type line struct {
 	bytes atomic.Int64 // of parts, in both directions
 
@@ -63,7 +63,9 @@ func (c counted) Read(p []byte) (int, error) {
 
 func partOf(r *http.Request) string {
 	q := r.URL.Query()
-	return strings.TrimSuffix(q.Get("partNumber")+q.Get("blockid")+r.Header.Get("Range")+r.Header.Get("X-Ms-Range"), "bytes=0-0")
+	return strings.TrimSuffix(
+		q.Get("partNumber")+q.Get("blockid")+r.Header.Get("Range")+r.Header.Get("X-Ms-Range"), "bytes=0-0",
+	)
 }
 
 func (l *line) admits(part string) bool {
@@ -86,7 +88,10 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 	u, err := url.Parse(*address)
 	must(t, err)
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: u.Scheme, Host: u.Host})
-	proxy.Transport, proxy.ErrorLog = &http.Transport{DisableKeepAlives: true, DisableCompression: true}, log.New(io.Discard, "", 0)
+	proxy.Transport, proxy.ErrorLog = &http.Transport{
+		DisableKeepAlives:  true,
+		DisableCompression: true,
+	}, log.New(io.Discard, "", 0)
 	proxy.ModifyResponse = func(r *http.Response) error {
 		if r.Request.Method == http.MethodGet && r.ContentLength > 1<<20 {
 			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
@@ -186,8 +191,8 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 	}
 }
 
-// neverJoinsVersions replaces an object by one of the same size, between two attempts and during one. No checksum is given, as in
-// an import, so only the store's ETag protects the file.
+// neverJoinsVersions replaces an object by one of the same size, between two attempts and during one. No checksum is
+// given, as in an import, so only the store's ETag protects the file.
 func neverJoinsVersions(t *testing.T, direct store.Store, c backup.Credentials, address *string) {
 	const parts, size = 5, 4*store.PartBytes + 1 // the last part starts when another is complete
 	var l line
@@ -199,7 +204,8 @@ func neverJoinsVersions(t *testing.T, direct store.Store, c backup.Credentials, 
 	// download calls atLast before the last part passes, which it does only if that returns true.
 	download := func(atLast func() bool) error {
 		l.mu.Lock()
-		l.passed, l.seen, l.cutAt, l.down, l.onCut = map[string]int{}, map[string]bool{}, parts-1, false, func() { l.down = !atLast() }
+		l.passed, l.seen, l.cutAt, l.down, l.onCut = map[string]int{}, map[string]bool{}, parts-1, false,
+			func() { l.down = !atLast() }
 		l.mu.Unlock()
 		return mover.Download(t.Context(), "a", file, transfer.Content{Bytes: size}, nil)
 	}

@@ -38,7 +38,11 @@ const (
 )
 
 var actions = map[Identity][]string{
-	Admin: {"Admin"}, ReadWrite: {"Read", "Write", "List"}, ReadOnly: {"Read", "List"}, WriteOnly: {"Write", "List"}, NoList: {"Read", "Write"},
+	Admin:     {"Admin"},
+	ReadWrite: {"Read", "Write", "List"},
+	ReadOnly:  {"Read", "List"},
+	WriteOnly: {"Write", "List"},
+	NoList:    {"Read", "Write"},
 }
 
 // SecretKey has the characters of keys of AWS that need care.
@@ -71,10 +75,24 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 	s := &SeaweedFS{program: filepath.Join(clients.Conda(t, SeaweedFSPackage), "weed"), dir: t.TempDir()}
 	ca, certificate, key := Certificate(t)
 	argv := []string{
-		s.program, "server", "-dir=.", "-ip=" + loopback, "-ip.bind=" + loopback, "-master.telemetry=false", "-master.peers=none",
-		"-master.volumeSizeLimitMB=8192", "-volume.max=64", "-volume.minFreeSpace=0", "-filer", "-filer.localSocket=filer.sock",
-		"-s3", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock", "-s3.config=" + writeFile(t, s.dir, "s3.json", identities(t)),
-		"-s3.cert.file=" + writeFile(t, s.dir, "tls.crt", certificate), "-s3.key.file=" + writeFile(t, s.dir, "tls.key", key),
+		s.program,
+		"server",
+		"-dir=.",
+		"-ip=" + loopback,
+		"-ip.bind=" + loopback,
+		"-master.telemetry=false",
+		"-master.peers=none",
+		"-master.volumeSizeLimitMB=8192",
+		"-volume.max=64",
+		"-volume.minFreeSpace=0",
+		"-filer",
+		"-filer.localSocket=filer.sock",
+		"-s3",
+		"-s3.port.iceberg=0",
+		"-s3.localSocket=s3.sock",
+		"-s3.config=" + writeFile(t, s.dir, "s3.json", identities(t)),
+		"-s3.cert.file=" + writeFile(t, s.dir, "tls.crt", certificate),
+		"-s3.key.file=" + writeFile(t, s.dir, "tls.key", key),
 	}
 	flags := []string{
 		"s3.port", "s3.port.https", "master.port", "master.port.grpc",
@@ -92,12 +110,16 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 	s.master = fmt.Sprintf("%s.%d", address(p[2]), p[3])
 	var err error
 	s.Client, err = minio.NewCore(address(p[0]), &minio.Options{
-		Creds: credentials.NewStaticV4(string(Admin), Admin.SecretKey(), ""), Region: "us-east-1", MaxRetries: 1,
+		Creds:      credentials.NewStaticV4(string(Admin), Admin.SecretKey(), ""),
+		Region:     "us-east-1",
+		MaxRetries: 1,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	serve(t, s.dir, []string{"WEED_MASTER_VOLUME_GROWTH_COPY_1=1"}, argv, func() error { return s.CreateBucket(t.Context(), Bucket) })
+	serve(t, s.dir, []string{"WEED_MASTER_VOLUME_GROWTH_COPY_1=1"}, argv, func() error {
+		return s.CreateBucket(t.Context(), Bucket)
+	})
 	return s
 }
 
@@ -108,7 +130,9 @@ func (s *SeaweedFS) CreateBucket(ctx context.Context, name string) error {
 	err := s.Client.MakeBucket(ctx, name, minio.MakeBucketOptions{})
 	if err == nil || minio.ToErrorResponse(err).Code == minio.BucketAlreadyOwnedByYou {
 		const size = 2 << 20
-		_, err = s.Client.Client.PutObject(ctx, name, "ready", bytes.NewReader(make([]byte, size)), size, minio.PutObjectOptions{})
+		_, err = s.Client.Client.PutObject(
+			ctx, name, "ready", bytes.NewReader(make([]byte, size)), size, minio.PutObjectOptions{},
+		)
 	}
 	return err
 }
@@ -137,7 +161,11 @@ func identities(t testing.TB) []byte {
 	}
 	var all []identity
 	for name, allowed := range actions {
-		all = append(all, identity{Name: name, Credentials: []map[string]string{{"accessKey": string(name), "secretKey": name.SecretKey()}}, Actions: allowed})
+		all = append(all, identity{
+			Name:        name,
+			Credentials: []map[string]string{{"accessKey": string(name), "secretKey": name.SecretKey()}},
+			Actions:     allowed,
+		})
 	}
 	text, err := json.Marshal(map[string][]identity{"identities": all})
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package stores starts object stores of other projects for tests: SeaweedFS for S3, Azurite for Azure and Versity's gateway
-// for a share. All check signatures. They listen on loopback only, with their telemetry off, and are installed into the cache on first use.
+// Package stores starts object stores of other projects for tests: SeaweedFS for S3, Azurite for Azure and Versity's
+// gateway for a share. All check signatures. They listen on loopback only, with their telemetry off, and are installed
+// into the cache on first use.
 package stores
 
 import (

@@ -121,7 +121,8 @@ func TestSeaweedFS(t *testing.T) {
 	t.Run("Mistakes", func(t *testing.T) { tryMistakes(t, good, s3Mistakes(t, weed)) })
 	t.Run("PastedKeys", func(t *testing.T) {
 		c, err := store.CredentialsFromSecret(weed.Location("pasted"), "Secret s3-keys", map[string][]byte{
-			backup.KeyAccessKeyID: []byte("\ufeffreadwrite\r\n"), backup.KeySecretAccessKey: []byte(` "` + stores.ReadWrite.SecretKey() + "\"\n"),
+			backup.KeyAccessKeyID:     []byte("\ufeffreadwrite\r\n"),
+			backup.KeySecretAccessKey: []byte(` "` + stores.ReadWrite.SecretKey() + "\"\n"),
 		})
 		must(t, err)
 		must(t, checkRights(t, open(t, c)))
@@ -144,16 +145,23 @@ func TestSeaweedFS(t *testing.T) {
 		var err error
 		// The master learns the size of a volume with its next heartbeat.
 		for limit := time.Now().Add(time.Minute); err == nil && time.Now().Before(limit); {
-			weed.Shell(t, "lock", "s3.bucket.quota -name=small -op=set -sizeMB=1", "s3.bucket.quota.enforce -apply", "unlock")
+			weed.Shell(t, "lock", "s3.bucket.quota -name=small -op=set -sizeMB=1",
+				"s3.bucket.quota.enforce -apply", "unlock")
 			err = checkRights(t, s)
 		}
-		mistake{reason: store.ReasonUnavailable, message: "HOST fails to write to bucket small (500 InternalError)", remedy: "quota"}.expect(t, c, err)
+		mistake{
+			reason:  store.ReasonUnavailable,
+			message: "HOST fails to write to bucket small (500 InternalError)",
+			remedy:  "quota",
+		}.expect(t, c, err)
 	})
 	t.Run("AbortUploads", func(t *testing.T) {
 		for _, key := range []string{"abort/a/1", "abort/b/1", "other/a/1"} {
 			id, err := weed.Client.NewMultipartUpload(t.Context(), stores.Bucket, key, minio.PutObjectOptions{})
 			must(t, err)
-			_, err = weed.Client.PutObjectPart(t.Context(), stores.Bucket, key, id, 1, strings.NewReader("part"), 4, minio.PutObjectPartOptions{})
+			_, err = weed.Client.PutObjectPart(
+				t.Context(), stores.Bucket, key, id, 1, strings.NewReader("part"), 4, minio.PutObjectPartOptions{},
+			)
 			must(t, err)
 		}
 		s := open(t, good("abort"))
@@ -187,25 +195,93 @@ func s3Mistakes(t *testing.T, weed *stores.SeaweedFS) []mistake {
 	otherCA, _, _ := stores.Certificate(t)
 	const denied = "HOST does not allow the key in Secret s3-keys to %s bucket sql (403 AccessDenied)"
 	return []mistake{
-		{name: "KeyID", change: as("unknown"), reason: store.ReasonKey,
-			message: "HOST refuses the key in Secret s3-keys (403 InvalidAccessKeyId)", remedy: "AWS_ACCESS_KEY_ID in Secret s3-keys"},
-		{name: "SecretKey", change: func(c *backup.Credentials) { c.SecretAccessKey += "x" }, reason: store.ReasonKey,
-			message: "HOST refuses the key in Secret s3-keys (403 SignatureDoesNotMatch)", remedy: "AWS_SECRET_ACCESS_KEY in Secret s3-keys"},
-		{name: "NoList", change: as(stores.NoList), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "list"), remedy: "s3:ListBucket"},
-		{name: "NoWrite", change: as(stores.ReadOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "write to"), remedy: "s3:PutObject"},
-		{name: "NoRead", change: as(stores.WriteOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "read from"), remedy: "s3:GetObject"},
-		{name: "Bucket", change: func(c *backup.Credentials) { c.For.S3.Bucket = "typo" }, reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
-		{name: "BucketWithRegion", change: func(c *backup.Credentials) {
-			c.For.S3.Bucket = "typo"
-			c.For.S3.Region = "us-east-1"
+		{
+			name:    "KeyID",
+			change:  as("unknown"),
+			reason:  store.ReasonKey,
+			message: "HOST refuses the key in Secret s3-keys (403 InvalidAccessKeyId)",
+			remedy:  "AWS_ACCESS_KEY_ID in Secret s3-keys",
 		},
-			reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
-		{name: "NoCA", change: at(weed.TLSEndpoint, ""), reason: store.ReasonCertificate, message: "the certificate of HOST is signed by an unknown CA", remedy: "caConfigMapRef"},
-		{name: "OtherCA", change: at(weed.TLSEndpoint, string(otherCA)), reason: store.ReasonCertificate,
-			message: "the certificate of HOST is signed by another CA than the configured one", remedy: "caConfigMapRef"},
-		{name: "HTTPForHTTPS", change: at(strings.Replace(weed.TLSEndpoint, "https", "http", 1), ""), reason: store.ReasonProtocol, message: "HOST requires TLS", remedy: "with https://"},
-		{name: "HTTPSForHTTP", change: at(strings.Replace(weed.Endpoint, "http", "https", 1), ""), reason: store.ReasonProtocol, message: "HOST does not use TLS", remedy: "with http://"},
-		{name: "Down", change: at(closedPort(t), ""), reason: store.ReasonUnreachable, message: "HOST refuses the connection", remedy: "store.s3.endpoint"},
+		{
+			name:    "SecretKey",
+			change:  func(c *backup.Credentials) { c.SecretAccessKey += "x" },
+			reason:  store.ReasonKey,
+			message: "HOST refuses the key in Secret s3-keys (403 SignatureDoesNotMatch)",
+			remedy:  "AWS_SECRET_ACCESS_KEY in Secret s3-keys",
+		},
+		{
+			name:    "NoList",
+			change:  as(stores.NoList),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "list"),
+			remedy:  "s3:ListBucket",
+		},
+		{
+			name:    "NoWrite",
+			change:  as(stores.ReadOnly),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "write to"),
+			remedy:  "s3:PutObject",
+		},
+		{
+			name:    "NoRead",
+			change:  as(stores.WriteOnly),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "read from"),
+			remedy:  "s3:GetObject",
+		},
+		{
+			name:    "Bucket",
+			change:  func(c *backup.Credentials) { c.For.S3.Bucket = "typo" },
+			reason:  store.ReasonNoBucket,
+			message: "HOST has no bucket typo",
+			remedy:  "store.s3.bucket",
+		},
+		{
+			name: "BucketWithRegion",
+			change: func(c *backup.Credentials) {
+				c.For.S3.Bucket = "typo"
+				c.For.S3.Region = "us-east-1"
+			},
+			reason:  store.ReasonNoBucket,
+			message: "HOST has no bucket typo",
+			remedy:  "store.s3.bucket",
+		},
+		{
+			name:    "NoCA",
+			change:  at(weed.TLSEndpoint, ""),
+			reason:  store.ReasonCertificate,
+			message: "the certificate of HOST is signed by an unknown CA",
+			remedy:  "caConfigMapRef",
+		},
+		{
+			name:    "OtherCA",
+			change:  at(weed.TLSEndpoint, string(otherCA)),
+			reason:  store.ReasonCertificate,
+			message: "the certificate of HOST is signed by another CA than the configured one",
+			remedy:  "caConfigMapRef",
+		},
+		{
+			name:    "HTTPForHTTPS",
+			change:  at(strings.Replace(weed.TLSEndpoint, "https", "http", 1), ""),
+			reason:  store.ReasonProtocol,
+			message: "HOST requires TLS",
+			remedy:  "with https://",
+		},
+		{
+			name:    "HTTPSForHTTP",
+			change:  at(strings.Replace(weed.Endpoint, "http", "https", 1), ""),
+			reason:  store.ReasonProtocol,
+			message: "HOST does not use TLS",
+			remedy:  "with http://",
+		},
+		{
+			name:    "Down",
+			change:  at(closedPort(t), ""),
+			reason:  store.ReasonUnreachable,
+			message: "HOST refuses the connection",
+			remedy:  "store.s3.endpoint",
+		},
 	}
 }
 
@@ -216,7 +292,9 @@ func TestAzurite(t *testing.T) {
 		return azurite.Credentials(t, azurite.Location(prefix), "rwdl")
 	}
 	t.Run("Conformance", func(t *testing.T) {
-		storetest.Conformance(t, twoParts, func(t *testing.T) store.Store { return open(t, good("/prod//"+rand.Text()+"/")) })
+		storetest.Conformance(t, twoParts, func(t *testing.T) store.Store {
+			return open(t, good("/prod//"+rand.Text()+"/"))
+		})
 	})
 	t.Run("Mistakes", func(t *testing.T) { tryMistakes(t, good, azureMistakes(t, azurite)) })
 	t.Run("Resumes", func(t *testing.T) {
@@ -249,20 +327,79 @@ func azureMistakes(t *testing.T, a *stores.Azurite) []mistake {
 	at := func(url string) func(*backup.Credentials) {
 		return func(c *backup.Credentials) { c.For.Azure.ContainerURL = url + "/sql" }
 	}
-	const denied = "HOST does not allow the SAS token in Secret sas to %s container sql (403 AuthorizationPermissionMismatch)"
+	const denied = "HOST does not allow the SAS token in Secret sas to %s container sql (403 " +
+		"AuthorizationPermissionMismatch)"
 	return []mistake{
-		{name: "Signature", change: func(c *backup.Credentials) { c.SASToken = strings.Replace(c.SASToken, "sig=", "sig=A", 1) }, reason: store.ReasonKey,
-			message: "HOST refuses the SAS token in Secret sas (403 AuthorizationFailure)", remedy: "correct Secret sas"},
-		{name: "Expired", change: token("sql", "rwdl", 2020, 2021), reason: store.ReasonKey, message: "the SAS token in Secret sas expired at 2021-01-01T00:00:00Z", remedy: "new SAS token"},
-		{name: "Early", change: token("sql", "rwdl", 2200, 2201), reason: store.ReasonKey,
-			message: "the SAS token in Secret sas is not valid before 2200-01-01T00:00:00Z", remedy: "new SAS token"},
-		{name: "NoList", change: token("sql", "rwd", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "list"), remedy: "needs l"},
-		{name: "NoWrite", change: token("sql", "rl", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "write to"), remedy: "needs w"},
-		{name: "NoRead", change: token("sql", "wdl", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "read from"), remedy: "needs r"},
-		{name: "NoDelete", change: token("sql", "rwl", 2020, 2200), reason: store.ReasonDenied, message: "old backups cannot be deleted: " + fmt.Sprintf(denied, "delete from"), remedy: "needs d"},
-		{name: "Container", change: token("typo", "rwdl", 2020, 2200), reason: store.ReasonNoBucket, message: "HOST has no container typo", remedy: "store.azure.containerURL"},
-		{name: "HTTPSForHTTP", change: at(strings.Replace(a.AccountURL, "http", "https", 1)), reason: store.ReasonProtocol, message: "HOST does not use TLS", remedy: "with http://"},
-		{name: "Down", change: at(closedPort(t)), reason: store.ReasonUnreachable, message: "HOST refuses the connection", remedy: "store.azure.containerURL"},
+		{
+			name:    "Signature",
+			change:  func(c *backup.Credentials) { c.SASToken = strings.Replace(c.SASToken, "sig=", "sig=A", 1) },
+			reason:  store.ReasonKey,
+			message: "HOST refuses the SAS token in Secret sas (403 AuthorizationFailure)",
+			remedy:  "correct Secret sas",
+		},
+		{
+			name:    "Expired",
+			change:  token("sql", "rwdl", 2020, 2021),
+			reason:  store.ReasonKey,
+			message: "the SAS token in Secret sas expired at 2021-01-01T00:00:00Z",
+			remedy:  "new SAS token",
+		},
+		{
+			name:    "Early",
+			change:  token("sql", "rwdl", 2200, 2201),
+			reason:  store.ReasonKey,
+			message: "the SAS token in Secret sas is not valid before 2200-01-01T00:00:00Z",
+			remedy:  "new SAS token",
+		},
+		{
+			name:    "NoList",
+			change:  token("sql", "rwd", 2020, 2200),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "list"),
+			remedy:  "needs l",
+		},
+		{
+			name:    "NoWrite",
+			change:  token("sql", "rl", 2020, 2200),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "write to"),
+			remedy:  "needs w",
+		},
+		{
+			name:    "NoRead",
+			change:  token("sql", "wdl", 2020, 2200),
+			reason:  store.ReasonDenied,
+			message: fmt.Sprintf(denied, "read from"),
+			remedy:  "needs r",
+		},
+		{
+			name:    "NoDelete",
+			change:  token("sql", "rwl", 2020, 2200),
+			reason:  store.ReasonDenied,
+			message: "old backups cannot be deleted: " + fmt.Sprintf(denied, "delete from"),
+			remedy:  "needs d",
+		},
+		{
+			name:    "Container",
+			change:  token("typo", "rwdl", 2020, 2200),
+			reason:  store.ReasonNoBucket,
+			message: "HOST has no container typo",
+			remedy:  "store.azure.containerURL",
+		},
+		{
+			name:    "HTTPSForHTTP",
+			change:  at(strings.Replace(a.AccountURL, "http", "https", 1)),
+			reason:  store.ReasonProtocol,
+			message: "HOST does not use TLS",
+			remedy:  "with http://",
+		},
+		{
+			name:    "Down",
+			change:  at(closedPort(t)),
+			reason:  store.ReasonUnreachable,
+			message: "HOST refuses the connection",
+			remedy:  "store.azure.containerURL",
+		},
 	}
 }
 

@@ -1,4 +1,5 @@
-// Package archivetest writes archives for tests and benchmarks. Their files are a few bytes that are no SQL Server backups.
+// Package archivetest writes archives for tests and benchmarks. Their files are a few bytes that are no
+// SQL Server backups.
 package archivetest
 
 import (
@@ -18,7 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// Shape describes the archive of a group that takes a full backup every week, a differential on the other days, and logs.
+// Shape describes the archive of a group that takes a full backup every week, a differential on the other
+// days, and logs.
 type Shape struct {
 	ID string
 	// Start is the time of the first full backups.
@@ -32,7 +34,11 @@ type Shape struct {
 // Month is 30 days of ten databases with a log backup every five minutes and a failover every week: 86,400 logs.
 func Month(end time.Time) Shape {
 	return Shape{
-		ID: "demo-month1", Start: end.Add(-30 * 24 * time.Hour), Days: 30, Databases: 10, LogInterval: 5 * time.Minute,
+		ID:            "demo-month1",
+		Start:         end.Add(-30 * 24 * time.Hour),
+		Days:          30,
+		Databases:     10,
+		LogInterval:   5 * time.Minute,
 		FailoverEvery: 2000,
 	}
 }
@@ -56,7 +62,12 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 		index = max(n-1, 0) / s.FailoverEvery
 	}
 	first := index * s.FailoverEvery
-	t = chain.Term{Epoch: int64(index + 1), PreviousEpoch: int64(index), Since: s.Start.Add(-time.Second), Run: fmt.Sprint("run", index)}
+	t = chain.Term{
+		Epoch:         int64(index + 1),
+		PreviousEpoch: int64(index),
+		Since:         s.Start.Add(-time.Second),
+		Run:           fmt.Sprint("run", index),
+	}
 	if index > 0 {
 		t.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
 	}
@@ -73,10 +84,26 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 			t, start := s.term(n)
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
-				ID: fmt.Sprintf("l%dx%d", database, n), Kind: chain.Log, Database: d.Name, Family: d.Family, FirstLSN: lsn(n - 1),
-				LastLSN: lsn(n), FirstFork: fork(database), LastFork: fork(database), Start: at, End: at,
-				Finish: at.Add(200 * time.Millisecond), Epoch: t.Epoch, PreviousEpoch: t.PreviousEpoch, TermSince: t.Since,
-				TermStartLSN: start, Run: t.Run, RecoveryModel: "FULL", Version: "16.0.4225.2", DatabaseVersion: 957, RawBytes: 1 << 20,
+				ID:              fmt.Sprintf("l%dx%d", database, n),
+				Kind:            chain.Log,
+				Database:        d.Name,
+				Family:          d.Family,
+				FirstLSN:        lsn(n - 1),
+				LastLSN:         lsn(n),
+				FirstFork:       fork(database),
+				LastFork:        fork(database),
+				Start:           at,
+				End:             at,
+				Finish:          at.Add(200 * time.Millisecond),
+				Epoch:           t.Epoch,
+				PreviousEpoch:   t.PreviousEpoch,
+				TermSince:       t.Since,
+				TermStartLSN:    start,
+				Run:             t.Run,
+				RecoveryModel:   "FULL",
+				Version:         "16.0.4225.2",
+				DatabaseVersion: 957,
+				RawBytes:        1 << 20,
 			}
 			if n > 0 && !yield(set) {
 				return
@@ -104,7 +131,11 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 // Put writes a set with a small file, and returns it with that file.
 func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (chain.Set, error) {
 	data := content(s.ID)
-	s.Files = []chain.File{{Key: archive.DataKey(s), Bytes: int64(len(data)), SHA256: fmt.Sprintf("%x", sha256.Sum256(data))}}
+	s.Files = []chain.File{{
+		Key:    archive.DataKey(s),
+		Bytes:  int64(len(data)),
+		SHA256: fmt.Sprintf("%x", sha256.Sum256(data)),
+	}}
 	if err := to.Put(ctx, a.Key(s.Files[0].Key), data); err != nil {
 		return s, err
 	}
@@ -113,7 +144,12 @@ func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (
 
 // Fill writes an archive of that shape into an empty place, with two requests for each set and that many at a time.
 func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.Archive, error) {
-	quick, err := archive.Create(ctx, unchecked{to}, archive.Info{ID: s.ID, Name: "demo", Namespace: "data", Created: s.Start})
+	quick, err := archive.Create(ctx, unchecked{to}, archive.Info{
+		ID:        s.ID,
+		Name:      "demo",
+		Namespace: "data",
+		Created:   s.Start,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +160,10 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 			t, start := s.term(n)
 			for d := range s.Databases {
 				t.Databases = append(t.Databases, chain.TermDatabase{
-					Database: Database(d).Name, Family: Database(d).Family, StartLSN: start, Fork: fork(d),
+					Database: Database(d).Name,
+					Family:   Database(d).Family,
+					StartLSN: start,
+					Fork:     fork(d),
 				})
 			}
 			g.Go(func() error { return quick.PutTerm(fillCtx, t) })

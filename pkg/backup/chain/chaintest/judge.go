@@ -70,7 +70,8 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 		s := step.Set
 		next := w.contents[step.Set.ID].end
 		switch {
-		case (s.Kind == chain.Full) != (i == 0), s.Kind == chain.Differential && (i != 1 || s.BaseGUID != steps[0].Set.SetGUID):
+		case (s.Kind == chain.Full) != (i == 0),
+			s.Kind == chain.Differential && (i != 1 || s.BaseGUID != steps[0].Set.SetGUID):
 			return nil, fmt.Errorf("%w: %s is out of place", ErrWrong, s.ID)
 		case s.Kind != chain.Log:
 			end = next
@@ -83,7 +84,9 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 			return nil, fmt.Errorf("%w: %s is of another history than the steps before it", ErrMixed, s.ID)
 		}
 		for ; end.depth < next.depth; end = next.at(end.depth + 1) {
-			if c := next.at(end.depth + 1).commit; step.StopAt != "" && !c.IsZero() && c.In(zone).Format("2006-01-02T15:04:05.000") > step.StopAt {
+			if c := next.at(end.depth + 1).commit; step.StopAt != "" &&
+				!c.IsZero() &&
+				c.In(zone).Format("2006-01-02T15:04:05.000") > step.StopAt {
 				return end, nil
 			}
 		}
@@ -91,8 +94,9 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 	return end, nil
 }
 
-// Judge runs a plan and returns the commits that it restores. They must be those that clients had been told of by the plan's
-// moment, and perhaps some that were under way then. A plan that names a loss or another name is held to what it says.
+// Judge runs a plan and returns the commits that it restores. They must be those that clients had been
+// told of by the plan's moment, and perhaps some that were under way then. A plan that names a loss or
+// another name is held to what it says.
 func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error) {
 	end, err := w.run(r.Steps)
 	if err != nil {
@@ -125,11 +129,12 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 			}
 		}
 	}
-	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v", ErrWrong, got, commits(told[number].end, r.Until))
+	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v",
+		ErrWrong, got, commits(told[number].end, r.Until))
 }
 
-// right reports whether a log, up to a time, has what clients had been told by then. It can have more only if the primary
-// that wrote them was still the primary.
+// right reports whether a log, up to a time, has what clients had been told by then. It can have more only if the
+// primary that wrote them was still the primary.
 func (w *World) right(number int, end *block, at time.Time) bool {
 	want := commits(w.told(at)[number].end, at)
 	got := commits(end, at)
@@ -169,7 +174,8 @@ func (w *World) reaches(head content, at time.Time) bool {
 			case kindIsLog && depth > 0 && !lsn(depth).Less(s.FirstLSN):
 				depth = max(depth, c.depth)
 			case !kindIsLog && !s.Finish.After(at) && w.contents[s.ID].database == head.database &&
-				(s.Kind == chain.Full || slices.ContainsFunc(w.Archive.Sets, func(f chain.Set) bool { return f.SetGUID == s.BaseGUID })):
+				(s.Kind == chain.Full ||
+					slices.ContainsFunc(w.Archive.Sets, func(f chain.Set) bool { return f.SetGUID == s.BaseGUID })):
 				depth = max(depth, c.depth)
 			}
 		}

@@ -1,5 +1,6 @@
-// Package chaintest is a model of databases and their backups through crashes, failovers, renames and restores. It knows what
-// was committed when, and so it can judge a plan. Its SQL Server checks LSNs and recovery forks, and nothing else.
+// Package chaintest is a model of databases and their backups through crashes, failovers, renames and
+// restores. It knows what was committed when, and so it can judge a plan. Its SQL Server checks LSNs and
+// recovery forks, and nothing else.
 package chaintest
 
 import (
@@ -166,12 +167,24 @@ func (w *World) event(d *database) {
 	}
 }
 
-// backUp takes a backup, and loses some. Only a database of the world can commit meanwhile: a dying primary's is a copy.
+// backUp takes a backup, and loses some. Only a database of the world can commit meanwhile: a dying
+// primary's is a copy.
 func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	w.tick()
 	s := chain.Set{
-		ID: fmt.Sprint("s", w.id()), Kind: kind, Database: d.name, Family: "family", Start: w.Now, End: w.Now, Zone: w.zone,
-		Epoch: t.Epoch, PreviousEpoch: t.PreviousEpoch, TermSince: t.Since, TermStartLSN: d.start, TermForced: t.Forced, Run: t.Run,
+		ID:            fmt.Sprint("s", w.id()),
+		Kind:          kind,
+		Database:      d.name,
+		Family:        "family",
+		Start:         w.Now,
+		End:           w.Now,
+		Zone:          w.zone,
+		Epoch:         t.Epoch,
+		PreviousEpoch: t.PreviousEpoch,
+		TermSince:     t.Since,
+		TermStartLSN:  d.start,
+		TermForced:    t.Forced,
+		Run:           t.Run,
 		RecoveryModel: "FULL",
 	}
 	if slices.Contains(w.databases, d) && w.chance(5) {
@@ -217,8 +230,8 @@ func (w *World) beginFork(d *database) {
 	d.end.fork = f
 }
 
-// failOver is planned or follows a crash. A dying primary can back up commits that were never acknowledged, also after its
-// successor has begun.
+// failOver is planned or follows a crash. A dying primary can back up commits that were never acknowledged, also after
+// its successor has begun.
 func (w *World) failOver(forced bool) {
 	old := w.term
 	var dying []*database
@@ -251,14 +264,25 @@ func (w *World) failOver(forced bool) {
 }
 
 func (w *World) beginTerm(forced bool) (recorded bool) {
-	t := chain.Term{Epoch: w.term.Epoch + 1 + int64(w.draw(2)), PreviousEpoch: w.term.Epoch, Since: w.Now, Forced: forced}
+	t := chain.Term{
+		Epoch:         w.term.Epoch + 1 + int64(w.draw(2)),
+		PreviousEpoch: w.term.Epoch,
+		Since:         w.Now,
+		Forced:        forced,
+	}
 	t.Run = fmt.Sprint("run", t.Epoch)
 	for _, d := range w.databases {
 		d.start = lsn(d.end.depth).Block()
 		if t.PreviousEpoch > 0 && (forced || w.failoverForks) {
 			w.beginFork(d)
 		}
-		entry := chain.TermDatabase{Database: d.name, Family: "family", StartLSN: d.start, Fork: d.end.fork.id, ParentFork: d.end.fork.parent}
+		entry := chain.TermDatabase{
+			Database:   d.name,
+			Family:     "family",
+			StartLSN:   d.start,
+			Fork:       d.end.fork.id,
+			ParentFork: d.end.fork.parent,
+		}
 		if w.startingFork {
 			entry.ParentFork = d.end.at(d.end.backedUp).fork.id
 		}
@@ -298,8 +322,8 @@ func (w *World) restoreCopy(d *database) {
 	w.backUp(c, chain.Full, w.term)
 	c.born = c.end.depth
 	if name := d.name; w.chance(2) {
-		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the restore and
-		// a failover would show only the failover.
+		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the
+		// restore and a failover would show only the failover.
 		w.backUp(c, chain.Log, w.term)
 		c.born = c.end.depth
 		w.rename(d, fmt.Sprint("before", w.id()))

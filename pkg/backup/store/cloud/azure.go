@@ -30,7 +30,8 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 	}
 	// An emulator has the account in the path, before the container.
 	if u.Path == "" || (strings.Contains(u.Host, ".blob.") && strings.Count(u.Path, "/") > 1) {
-		return nil, invalid(field+" does not end with the name of a container", "write "+field+" like "+example+", and folders in prefix")
+		return nil, invalid(field+" does not end with the name of a container",
+			"write "+field+" like "+example+", and folders in prefix")
 	}
 	o := &container.ClientOptions{}
 	o.Retry.RetryDelay = 200 * time.Millisecond
@@ -63,15 +64,24 @@ func (a *azure) put(ctx context.Context, key string, body *part) error {
 }
 
 func (a *azure) get(ctx context.Context, key string, offset, end int64) (content, error) {
-	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)}})
-	return content{ReadCloser: r.Body, length: value(r.ContentLength), etag: string(value(r.ETag)), span: value(r.ContentRange)}, err
+	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{
+		Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)},
+	})
+	return content{
+		ReadCloser: r.Body,
+		length:     value(r.ContentLength),
+		etag:       string(value(r.ETag)),
+		span:       value(r.ContentRange),
+	}, err
 }
 
 func (a *azure) stat(ctx context.Context, key string) (store.Object, error) {
 	r, err := a.client.NewBlobClient(key).GetProperties(ctx, nil)
 	return store.Object{
-		Size: value(r.ContentLength), Modified: value(r.LastModified),
-		Cold: value(r.AccessTier) == string(blob.AccessTierArchive), Versioned: r.VersionID != nil,
+		Size:      value(r.ContentLength),
+		Modified:  value(r.LastModified),
+		Cold:      value(r.AccessTier) == string(blob.AccessTierArchive),
+		Versioned: r.VersionID != nil,
 	}, err
 }
 
@@ -96,7 +106,10 @@ func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object,
 			// An account with a hierarchical namespace lists its folders too.
 			if p := value(b.Properties); value(p.ResourceType) != "directory" {
 				found = append(found, store.Object{
-					Key: value(b.Name), Size: value(p.ContentLength), Modified: value(p.LastModified), Cold: value(p.AccessTier) == blob.AccessTierArchive,
+					Key:      value(b.Name),
+					Size:     value(p.ContentLength),
+					Modified: value(p.LastModified),
+					Cold:     value(p.AccessTier) == blob.AccessTierArchive,
 				})
 			}
 		}
@@ -104,7 +117,11 @@ func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object,
 	})
 }
 
-func pages[P any](ctx context.Context, pager *runtime.Pager[P], objects func(P) []store.Object) iter.Seq2[store.Object, error] {
+func pages[P any](
+	ctx context.Context,
+	pager *runtime.Pager[P],
+	objects func(P) []store.Object,
+) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		for pager.More() {
 			page, err := pager.NextPage(ctx)

@@ -19,13 +19,21 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 	return out.at, err
 }
 
-func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt, size int64, j store.Journal, progress store.Progress) error {
+func (s *remote) ResumeDownload(
+	ctx context.Context,
+	key string,
+	to io.WriterAt,
+	size int64,
+	j store.Journal,
+	progress store.Progress,
+) error {
 	var version string
 	err := s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) error {
 		c, err := s.backend.get(ctx, s.prefix+key, 0, 1)
 		if err == nil {
 			_ = c.Close()
-		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil || (a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
+		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil ||
+			(a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
 			return err
 		}
 		version = c.version()
@@ -42,13 +50,17 @@ func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt,
 	}
 	m := &meter{progress: progress}
 	_, err = moveParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
-		return "", s.read(ctx, key, version, &sink{to: io.NewOffsetWriter(to, p.Offset), at: p.Offset, meter: m}, p.Offset+p.Bytes)
+		return "", s.read(ctx, key, version, &sink{
+			to:    io.NewOffsetWriter(to, p.Offset),
+			at:    p.Offset,
+			meter: m,
+		}, p.Offset+p.Bytes)
 	})
 	return err
 }
 
-// read continues out up to end, or to the end of the object if that is 0. It compares the version of each answer itself, because
-// not all stores heed If-Match.
+// read continues out up to end, or to the end of the object if that is 0. It compares the version of each answer
+// itself, because not all stores heed If-Match.
 func (s *remote) read(ctx context.Context, key, version string, out *sink, end int64) error {
 	op := operation{right: read, key: key}
 	return s.persist(ctx, out.total, func() error {
@@ -64,7 +76,10 @@ func (s *remote) read(ctx context.Context, key, version string, out *sink, end i
 			case c.version() == "" || !c.startsAt(out.at):
 				return store.ErrNoRanges
 			case c.version() != version:
-				return ownError{failure(store.ReasonDamaged, "find out what else writes to it", "%s changed on its way from %s", key, s.host())}
+				return ownError{
+					failure(store.ReasonDamaged, "find out what else writes to it",
+						"%s changed on its way from %s", key, s.host()),
+				}
 			}
 			if _, err = io.CopyBuffer(out, c, make([]byte, 256<<10)); err == nil && end > 0 && out.at != end {
 				return store.ErrNoRanges

@@ -51,15 +51,18 @@ func (p place) explain(op operation, c *call, err error) *store.Error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return p.disconnected(err)
 	case errors.Is(err, store.ErrNoRanges):
-		return failure(store.ReasonOther, "check the network to the store", "the download of %s broke, and %s cannot continue it", op.key, p.host())
+		return failure(store.ReasonOther, "check the network to the store",
+			"the download of %s broke, and %s cannot continue it", op.key, p.host())
 	}
-	return failure(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s", p.host(), p.choose("an S3 store", "Azure Blob Storage"))
+	return failure(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
+		p.host(), p.choose("an S3 store", "Azure Blob Storage"))
 }
 
 // withoutIdentity tells a provider that refuses from one that cannot be reached.
 func (p place) withoutIdentity(e *identityError) *store.Error {
 	what := fmt.Sprintf("the pod gets no credentials for %s from %s", p.host(), e.source)
-	give := "give the pod's ServiceAccount a cloud identity, or name a Secret in " + p.choose("store.s3", "store.azure") + ".credentialsSecretRef"
+	give := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
+		p.choose("store.s3", "store.azure") + ".credentialsSecretRef"
 	if e.silent == nil {
 		return failure(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
 	}
@@ -72,7 +75,9 @@ func (p place) withoutIdentity(e *identityError) *store.Error {
 	return failure(reason, remedy, "%s: %s does not answer", what, *e.silent)
 }
 
-var identityCodes = regexp.MustCompile(`AADSTS\d+|AccessDenied|InvalidIdentityToken|ExpiredToken|Not authorized to perform sts:\w+`)
+var identityCodes = regexp.MustCompile(
+	`AADSTS\d+|AccessDenied|InvalidIdentityToken|ExpiredToken|Not authorized to perform sts:\w+`,
+)
 
 // identityCode returns the part of an identity provider's error that a user can search for.
 func identityCode(err error) string {
@@ -98,9 +103,11 @@ func (p place) disconnected(err error) *store.Error {
 	case errors.As(err, &certificate):
 		return p.untrusted(certificate.Err)
 	case errors.As(err, &network) && network.Op == "proxyconnect":
-		return failure(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY", "the proxy for %s is unreachable", host)
+		return failure(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
+			"the proxy for %s is unreachable", host)
 	case errors.As(err, &record), errors.Is(err, http.ErrSchemeMismatch):
-		return failure(store.ReasonProtocol, "write "+field+" with http://, or with the port that has TLS", "%s does not use TLS", host)
+		return failure(store.ReasonProtocol, "write "+field+" with http://, or with the port that has TLS",
+			"%s does not use TLS", host)
 	case errors.As(err, &dns) && dns.IsNotFound:
 		remedy := "correct " + field
 		if p.location.S3 != nil && strings.HasPrefix(dns.Name, p.location.S3.Bucket+".") {
@@ -138,12 +145,14 @@ func (p place) untrusted(err error) *store.Error {
 			"the certificate of %s is not valid for the name %s", p.host(), name.Host)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return failure(store.ReasonCertificate, "renew the store's certificate, or correct the clock of the node",
-			"the certificate of %s is valid only from %s to %s", p.host(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
+			"the certificate of %s is valid only from %s to %s",
+			p.host(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
 	}
 	remedy := p.choose("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 		"check store.azure.containerURL and any proxy that inspects TLS")
 	if p.credentials.CA != "" {
-		return failure(store.ReasonCertificate, remedy, "the certificate of %s is signed by another CA than the configured one", p.host())
+		return failure(store.ReasonCertificate, remedy,
+			"the certificate of %s is signed by another CA than the configured one", p.host())
 	}
 	return failure(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA", p.host())
 }

@@ -77,25 +77,109 @@ func TestRefusals(t *testing.T) {
 		reason     store.Reason
 		says       string
 	}{
-		{in: inS3, status: 400, code: "AuthorizationHeaderMalformed", more: "<Region>eu-west-1</Region>", reason: store.ReasonRegion, says: "set store.s3.region to eu-west-1"},
-		{in: inS3, status: 301, code: "PermanentRedirect", more: "", reason: store.ReasonRegion, says: "store.s3.region"},
-		{in: inS3, status: 403, code: "RequestTimeTooSkewed", more: "", reason: store.ReasonClock, says: "differs too much"},
-		{in: inS3, status: 403, code: "QuotaExceeded", more: "", reason: store.ReasonFull, says: "has no space left for bucket sql"},
+		{
+			in:     inS3,
+			status: 400,
+			code:   "AuthorizationHeaderMalformed",
+			more:   "<Region>eu-west-1</Region>",
+			reason: store.ReasonRegion,
+			says:   "set store.s3.region to eu-west-1",
+		},
+		{
+			in:     inS3,
+			status: 301,
+			code:   "PermanentRedirect",
+			more:   "",
+			reason: store.ReasonRegion,
+			says:   "store.s3.region",
+		},
+		{
+			in:     inS3,
+			status: 403,
+			code:   "RequestTimeTooSkewed",
+			more:   "",
+			reason: store.ReasonClock,
+			says:   "differs too much",
+		},
+		{
+			in:     inS3,
+			status: 403,
+			code:   "QuotaExceeded",
+			more:   "",
+			reason: store.ReasonFull,
+			says:   "has no space left for bucket sql",
+		},
 		{in: inS3, status: 507, code: "XMinioStorageFull", more: "", reason: store.ReasonFull, says: "raise the quota"},
-		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>Bucket is read-only</Message>", reason: store.ReasonReadOnly, says: "is read-only"},
-		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>protected by object lock</Message>", reason: store.ReasonLocked, says: "protected by a lock"},
+		{
+			in:     inS3,
+			status: 403,
+			code:   "AccessDenied",
+			more:   "<Message>Bucket is read-only</Message>",
+			reason: store.ReasonReadOnly,
+			says:   "is read-only",
+		},
+		{
+			in:     inS3,
+			status: 403,
+			code:   "AccessDenied",
+			more:   "<Message>protected by object lock</Message>",
+			reason: store.ReasonLocked,
+			says:   "protected by a lock",
+		},
 		{in: inS3, status: 400, code: "ExpiredToken", more: "", reason: store.ReasonKey, says: "correct Secret keys"},
 		{in: inS3, status: 503, code: "SlowDown", more: "", reason: store.ReasonUnavailable, says: "(503 SlowDown)"},
-		{in: inS3, status: 400, code: "Novel", more: "<Message>" + secret + "</Message>", reason: store.ReasonOther, says: "(400 Novel)"},
-		{in: inS3, status: 409, code: "ObjectLockedByBucketPolicy", more: "", reason: store.ReasonLocked, says: "protected by a lock"},
-		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>not authorized to perform: kms:GenerateDataKey</Message>", reason: store.ReasonDenied, says: "kms:Decrypt"},
+		{
+			in:     inS3,
+			status: 400,
+			code:   "Novel",
+			more:   "<Message>" + secret + "</Message>",
+			reason: store.ReasonOther,
+			says:   "(400 Novel)",
+		},
+		{
+			in:     inS3,
+			status: 409,
+			code:   "ObjectLockedByBucketPolicy",
+			more:   "",
+			reason: store.ReasonLocked,
+			says:   "protected by a lock",
+		},
+		{
+			in:     inS3,
+			status: 403,
+			code:   "AccessDenied",
+			more:   "<Message>not authorized to perform: kms:GenerateDataKey</Message>",
+			reason: store.ReasonDenied,
+			says:   "kms:Decrypt",
+		},
 		{in: inS3, status: 400, code: "KMS.DisabledException", more: "", reason: store.ReasonDenied, says: "KMS key"},
 		{in: inS3, status: 400, code: "CloudKmsDisabledKey", more: "", reason: store.ReasonDenied, says: "KMS key"},
 		{in: inAzure, status: 409, code: "SnapshotsPresent", more: "", reason: store.ReasonLocked, says: "snapshots"},
 		{in: inAzure, status: 412, code: "LeaseIdMissing", more: "", reason: store.ReasonLocked, says: "lease"},
-		{in: inAzure, status: 403, code: "AccountIsDisabled", more: "", reason: store.ReasonReadOnly, says: "container sql"},
-		{in: inAzure, status: 409, code: "BlobImmutableDueToPolicy", more: "", reason: store.ReasonLocked, says: "retentionDays"},
-		{in: inAzure, status: 403, code: "AuthenticationFailed", more: "<Message>" + secret + "</Message>", reason: store.ReasonKey, says: "the SAS token in Secret keys"},
+		{
+			in:     inAzure,
+			status: 403,
+			code:   "AccountIsDisabled",
+			more:   "",
+			reason: store.ReasonReadOnly,
+			says:   "container sql",
+		},
+		{
+			in:     inAzure,
+			status: 409,
+			code:   "BlobImmutableDueToPolicy",
+			more:   "",
+			reason: store.ReasonLocked,
+			says:   "retentionDays",
+		},
+		{
+			in:     inAzure,
+			status: 403,
+			code:   "AuthenticationFailed",
+			more:   "<Message>" + secret + "</Message>",
+			reason: store.ReasonKey,
+			says:   "the SAS token in Secret keys",
+		},
 	} {
 		t.Run(c.code, func(t *testing.T) {
 			t.Parallel()
@@ -122,7 +206,9 @@ func TestAWebServerIsNoStore(t *testing.T) {
 		_, err := s.Stat(t.Context(), "a")
 		wantFailure(t, err, store.ReasonProtocol, "does not answer like")
 		wantFailure(t, s.Delete(t.Context(), "a"), store.ReasonProtocol, "does not answer like")
-		s = mustOpen(t, in(serve(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html><body>Welcome</body></html>") })), noEnv)
+		s = mustOpen(t, in(serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprint(w, "<html><body>Welcome</body></html>")
+		})), noEnv)
 		var listed error
 		for _, err := range s.List(t.Context(), store.Query{}) {
 			listed = err
@@ -137,16 +223,22 @@ func TestUnknownHost(t *testing.T) {
 	c.For.S3.AddressingStyle = "VirtualHost"
 	s := mustOpen(t, c, noEnv)
 	s.connections.DialContext = func(_ context.Context, _, address string) (net.Conn, error) {
-		return nil, &net.OpError{Op: "dial", Err: &net.DNSError{Name: strings.TrimSuffix(address, ":80"), IsNotFound: true}}
+		return nil, &net.OpError{
+			Op:  "dial",
+			Err: &net.DNSError{Name: strings.TrimSuffix(address, ":80"), IsNotFound: true},
+		}
 	}
 	wantFailure(t, s.Put(t.Context(), "a", nil), store.ReasonDNS,
-		"the host name sql.store.test does not exist; correct store.s3.endpoint, or set store.s3.addressingStyle to Path")
+		"the host name sql.store.test does not exist; correct store.s3.endpoint, "+
+			"or set store.s3.addressingStyle to Path")
 }
 
 func TestProxyVariablesApply(t *testing.T) {
 	t.Parallel()
 	proxy := serve(t, func(w http.ResponseWriter, r *http.Request) { refuse(w, 400, r.URL.Host, "") })
-	s := mustOpen(t, inS3("http://store.test"), func(name string) string { return map[string]string{"http_proxy": proxy}[name] })
+	s := mustOpen(t, inS3("http://store.test"), func(name string) string {
+		return map[string]string{"http_proxy": proxy}[name]
+	})
 	s.connections.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		if "http://"+address != proxy {
 			return nil, errors.New("not the proxy")
@@ -161,7 +253,8 @@ func TestASilentStoreEndsEachCall(t *testing.T) {
 		url := serve(t, func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
 		s := mustOpen(t, in(url), noEnv)
 		s.limits.silence = 20 * time.Millisecond
-		wantFailure(t, s.Upload(t.Context(), "a", strings.NewReader("a"), 1, nil), store.ReasonTimeout, "does not respond in time")
+		wantFailure(t, s.Upload(t.Context(), "a", strings.NewReader("a"), 1, nil), store.ReasonTimeout,
+			"does not respond in time")
 		s.limits.silence = time.Hour
 		s.limits.call = 20 * time.Millisecond
 		_, err := s.Stat(t.Context(), "a")
@@ -231,7 +324,9 @@ func TestUpload_OutlastsTheRetriesOfTheClient(t *testing.T) {
 	})
 	data := storetest.Bytes(2500)
 	var done int64
-	err := mustOpen(t, inS3(url), noEnv).Upload(t.Context(), "a", bytes.NewReader(data), 2500, func(n int64) { done = n })
+	err := mustOpen(t, inS3(url), noEnv).Upload(t.Context(), "a", bytes.NewReader(data), 2500, func(n int64) {
+		done = n
+	})
 	mu.Lock()
 	defer mu.Unlock()
 	if err != nil || done != 2500 || !bytes.Equal(slices.Concat(parts["1"], parts["2"], parts["3"]), data) {
@@ -256,7 +351,9 @@ func TestList_FallsBackToVersion1(t *testing.T) {
 				return
 			}
 			next := map[string]string{"": "a", "a": "b"}[r.URL.Query().Get("marker")]
-			fmt.Fprintf(w, "<ListBucketResult><IsTruncated>%t</IsTruncated><Contents><Key>%s</Key></Contents></ListBucketResult>", next == "a", next)
+			fmt.Fprintf(w,
+				"<ListBucketResult><IsTruncated>%t</IsTruncated><Contents><Key>%s</Key></Contents></ListBucketResult>",
+				next == "a", next)
 		})
 		var got string
 		for o, err := range mustOpen(t, inS3(url), noEnv).List(t.Context(), store.Query{}) {
@@ -273,7 +370,12 @@ func TestList_FollowsThePagesOfAzure(t *testing.T) {
 	t.Parallel()
 	url := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		page := map[string][2]string{"": {"a", "2"}, "2": {"b", "3"}, "3": {"c", ""}}[r.URL.Query().Get("marker")]
-		fmt.Fprintf(w, "<EnumerationResults><Blobs><Blob><Name>%s</Name></Blob></Blobs><NextMarker>%s</NextMarker></EnumerationResults>", page[0], page[1])
+		fmt.Fprintf(
+			w,
+			"<EnumerationResults><Blobs><Blob><Name>%s</Name></Blob></Blobs><NextMarker>%s</NextMarker></EnumerationResults>",
+			page[0],
+			page[1],
+		)
 	})
 	var got string
 	for o, err := range mustOpen(t, inAzure(url), noEnv).List(t.Context(), store.Query{StartAfter: "a"}) {
@@ -291,10 +393,12 @@ func TestOpen_RefusesWhatCannotWork(t *testing.T) {
 		return c
 	}
 	for says, c := range map[string]backup.Credentials{
-		"exactly one":           {},
-		"begins with https://":  inS3("127.0.0.1:9000"),
-		"has a path":            inS3(local + "/sql"),
-		"belong in a Secret":    with(inAzure(local), func(c *backup.Credentials) { c.For.Azure.ContainerURL += "?sig=" + secret }),
+		"exactly one":          {},
+		"begins with https://": inS3("127.0.0.1:9000"),
+		"has a path":           inS3(local + "/sql"),
+		"belong in a Secret": with(inAzure(local), func(c *backup.Credentials) {
+			c.For.Azure.ContainerURL += "?sig=" + secret
+		}),
 		"name of a container":   with(inAzure(local), func(c *backup.Credentials) { c.For.Azure.ContainerURL = local }),
 		`a folder named ".."`:   with(inS3(local), func(c *backup.Credentials) { c.For.S3.Prefix = "a/../b" }),
 		"no certificate in PEM": with(inS3(local), func(c *backup.Credentials) { c.CA = secret }),
@@ -317,9 +421,15 @@ func TestTiersAndVersionsShow(t *testing.T) {
 			h.Set("X-Amz-Storage-Class", "GLACIER") // a restored copy keeps its class
 			switch {
 			case r.URL.Query().Has("list-type"):
-				fmt.Fprint(w, "<ListBucketResult><Contents><Key>cold</Key><StorageClass>GLACIER</StorageClass></Contents></ListBucketResult>")
+				fmt.Fprint(
+					w,
+					"<ListBucketResult><Contents><Key>cold</Key><StorageClass>GLACIER</StorageClass></Contents></ListBucketResult>",
+				)
 			case r.URL.Query().Has("comp"):
-				fmt.Fprint(w, "<EnumerationResults><Blobs><Blob><Name>cold</Name><Properties><AccessTier>Archive</AccessTier></Properties></Blob></Blobs></EnumerationResults>")
+				fmt.Fprint(
+					w,
+					"<EnumerationResults><Blobs><Blob><Name>cold</Name><Properties><AccessTier>Archive</AccessTier></Properties></Blob></Blobs></EnumerationResults>",
+				)
 			case cold && r.Method == http.MethodGet:
 				refuse(w, 403, "InvalidObjectState", "")
 			case cold:

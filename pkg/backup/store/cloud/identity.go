@@ -71,7 +71,8 @@ func isLoopback(host string) bool {
 	return err == nil && ip.IsLoopback()
 }
 
-// RoundTrip keeps a test from using the identity of the machine that runs it, and notes whether the request was answered.
+// RoundTrip keeps a test from using the identity of the machine that runs it, and notes whether the
+// request was answered.
 func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	if testing.Testing() && !isLoopback(r.URL.Hostname()) {
 		return nil, errors.New("a test can ask only loopback addresses for an identity")
@@ -106,7 +107,9 @@ func (id *identity) aws(region string) (*credentials.Credentials, error) {
 	switch {
 	case id.getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
 		p.source, p.Endpoint = "AWS STS for the role "+id.getenv("AWS_ROLE_ARN"), id.getenv("AWS_ENDPOINT_URL_STS")
-	case cmp.Or(id.getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"), id.getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")) != "":
+	case cmp.Or(
+		id.getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"), id.getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
+	) != "":
 		p.source = "the EKS Pod Identity agent"
 	default:
 		p.ofNode = true

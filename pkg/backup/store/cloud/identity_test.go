@@ -26,11 +26,18 @@ func fakeCloud(w http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(path, "/security-credentials/node"), path == "/agent" && auth == secret:
 		fmt.Fprint(w, keys)
 	case r.FormValue("WebIdentityToken") == secret && r.FormValue("RoleArn") == "backups":
-		fmt.Fprint(w, `<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>`+
-			`<Credentials><AccessKeyId>granted</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>2200-01-01T00:00:00Z</Expiration>`+
-			`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`)
+		fmt.Fprint(
+			w,
+			`<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>`+
+				`<Credentials><AccessKeyId>granted</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>2200-01-01T00:00:00Z</Expiration>`+
+				`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`,
+		)
 	case strings.HasSuffix(path, "/openid-configuration"):
-		fmt.Fprintf(w, `{"token_endpoint":"%[1]s/token","authorization_endpoint":"%[1]s/authorize","issuer":"%[1]s/v2.0"}`, "https://"+r.Host+"/tenant")
+		fmt.Fprintf(
+			w,
+			`{"token_endpoint":"%[1]s/token","authorization_endpoint":"%[1]s/authorize","issuer":"%[1]s/v2.0"}`,
+			"https://"+r.Host+"/tenant",
+		)
 	case r.FormValue("client_assertion") == secret, path == "/managed" && r.FormValue("client_id") == "client":
 		fmt.Fprint(w, `{"access_token":"granted","expires_in":3600,"token_type":"Bearer"}`)
 	default:
@@ -49,7 +56,9 @@ func TestCloudIdentities(t *testing.T) {
 	irsa := []string{"AWS_WEB_IDENTITY_TOKEN_FILE=" + token, "AWS_ENDPOINT_URL_STS=" + url}
 	profile := "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + url
 	managed := []string{"IDENTITY_ENDPOINT=" + url + "/managed", "IDENTITY_HEADER=h"}
-	silent := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	silent := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		panic(http.ErrAbortHandler)
+	}))
 	defer silent.Close()
 	blocked := "network policies and any proxy let the pod reach " + silent.Listener.Addr().String()
 	for _, c := range []struct {
@@ -59,18 +68,71 @@ func TestCloudIdentities(t *testing.T) {
 		refusal string
 	}{
 		{name: "IRSA", in: inS3, env: append(irsa, "AWS_ROLE_ARN=backups"), refusal: ""},
-		{name: "IRSAWithAnotherRole", in: inS3, env: append(irsa, "AWS_ROLE_ARN=other"), refusal: "from AWS STS for the role other"},
-		{name: "PodIdentity", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=" + token}, refusal: ""},
+		{
+			name:    "IRSAWithAnotherRole",
+			in:      inS3,
+			env:     append(irsa, "AWS_ROLE_ARN=other"),
+			refusal: "from AWS STS for the role other",
+		},
+		{
+			name: "PodIdentity",
+			in:   inS3,
+			env: []string{
+				"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent",
+				"AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=" + token,
+			},
+			refusal: "",
+		},
 		{name: "InstanceProfile", in: inS3, env: []string{profile}, refusal: ""},
-		{name: "MetadataOff", in: inS3, env: []string{profile, EnvNoMetadata + "=true"}, refusal: "name a Secret in store.s3.credentialsSecretRef"},
-		{name: "Workload", in: inAzure, env: []string{"AZURE_FEDERATED_TOKEN_FILE=" + token, "AZURE_CLIENT_ID=client", "AZURE_TENANT_ID=tenant", "AZURE_AUTHORITY_HOST=" + url}, refusal: ""},
+		{
+			name:    "MetadataOff",
+			in:      inS3,
+			env:     []string{profile, EnvNoMetadata + "=true"},
+			refusal: "name a Secret in store.s3.credentialsSecretRef",
+		},
+		{
+			name: "Workload",
+			in:   inAzure,
+			env: []string{
+				"AZURE_FEDERATED_TOKEN_FILE=" + token,
+				"AZURE_CLIENT_ID=client",
+				"AZURE_TENANT_ID=tenant",
+				"AZURE_AUTHORITY_HOST=" + url,
+			},
+			refusal: "",
+		},
 		{name: "Managed", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=client"), refusal: ""},
-		{name: "ManagedWithAnotherClient", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=other"), refusal: "from the managed identity"},
-		{name: "PodIdentityRefuses", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent"}, refusal: "agent; give the pod's ServiceAccount"},
-		{name: "UnreachablePodIdentity", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + silent.URL}, refusal: blocked},
+		{
+			name:    "ManagedWithAnotherClient",
+			in:      inAzure,
+			env:     append(managed, "AZURE_CLIENT_ID=other"),
+			refusal: "from the managed identity",
+		},
+		{
+			name:    "PodIdentityRefuses",
+			in:      inS3,
+			env:     []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent"},
+			refusal: "agent; give the pod's ServiceAccount",
+		},
+		{
+			name:    "UnreachablePodIdentity",
+			in:      inS3,
+			env:     []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + silent.URL},
+			refusal: blocked,
+		},
 		{name: "UnreachableSTS", in: inS3, env: append(irsa, "AWS_ENDPOINT_URL_STS="+silent.URL), refusal: blocked},
-		{name: "NoInstanceProfile", in: inS3, env: []string{"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + silent.URL}, refusal: blocked},
-		{name: "NoManagedIdentity", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=third", "IDENTITY_ENDPOINT="+silent.URL), refusal: blocked},
+		{
+			name:    "NoInstanceProfile",
+			in:      inS3,
+			env:     []string{"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + silent.URL},
+			refusal: blocked,
+		},
+		{
+			name:    "NoManagedIdentity",
+			in:      inAzure,
+			env:     append(managed, "AZURE_CLIENT_ID=third", "IDENTITY_ENDPOINT="+silent.URL),
+			refusal: blocked,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, v := range os.Environ() {
@@ -100,5 +162,6 @@ func TestCloudIdentities(t *testing.T) {
 
 // No client is created here, so a failure of this test sends nothing.
 func TestTestsCannotUseTheMetadataService(t *testing.T) {
-	wantFailure(t, (&identity{getenv: noEnv}).allowMetadata("", "store.s3"), store.ReasonKey, "the pod has no cloud identity")
+	wantFailure(t, (&identity{getenv: noEnv}).allowMetadata("", "store.s3"), store.ReasonKey,
+		"the pod has no cloud identity")
 }

@@ -21,12 +21,19 @@ type limits struct {
 	partSize int64
 }
 
-var defaultLimits = limits{call: time.Minute, silence: 30 * time.Second, assembly: 10 * time.Minute, pause: time.Second, partSize: store.PartBytes}
+var defaultLimits = limits{
+	call:     time.Minute,
+	silence:  30 * time.Second,
+	assembly: 10 * time.Minute,
+	pause:    time.Second,
+	partSize: store.PartBytes,
+}
 
-// Open returns the store at a location. It sends no request. The credentials must be for that location; without keys they
-// select the cloud identity of the pod. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.
+// Open returns the store at a location. It sends no request. The credentials must be for that location; without keys
+// they select the cloud identity of the pod. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.
 //
-// The store is also an [io.Closer]. Closing is optional: it closes idle connections at once instead of after 30 seconds.
+// The store is also an [io.Closer]. Closing is optional: it closes idle connections at once instead of
+// after 30 seconds.
 func Open(location backup.Location, credentials backup.Credentials) (store.Store, error) {
 	s, err := open(location, credentials, defaultLimits, os.Getenv)
 	if err != nil {
@@ -35,7 +42,12 @@ func Open(location backup.Location, credentials backup.Credentials) (store.Store
 	return s, nil
 }
 
-func open(location backup.Location, credentials backup.Credentials, l limits, getenv func(string) string) (*remote, error) {
+func open(
+	location backup.Location,
+	credentials backup.Credentials,
+	l limits,
+	getenv func(string) string,
+) (*remote, error) {
 	if (location.S3 == nil) == (location.Azure == nil) {
 		return nil, invalid("the store must have exactly one of s3 and azure", "set store.s3 or store.azure")
 	}

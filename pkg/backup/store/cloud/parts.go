@@ -14,7 +14,13 @@ import (
 const partsAtOnce = 4
 
 // moveParts moves the parts that a journal lacks, several at once, and returns the tags of all.
-func moveParts(ctx context.Context, size, each int64, j store.Journal, m *meter, move func(context.Context, store.Part) (string, error)) ([]string, error) {
+func moveParts(
+	ctx context.Context,
+	size, each int64,
+	j store.Journal,
+	m *meter,
+	move func(context.Context, store.Part) (string, error),
+) ([]string, error) {
 	_, done := j.Recorded()
 	tags := make([]string, (size+each-1)/each)
 	g, parts := errgroup.WithContext(ctx)
@@ -37,8 +43,8 @@ func moveParts(ctx context.Context, size, each int64, j store.Journal, m *meter,
 	return tags, cmp.Or(g.Wait(), ctx.Err())
 }
 
-// persist repeats a step of a transfer that has begun, so that a short outage does not waste hours. The clients retry only
-// for seconds. It stops after six failures in a row during which no new byte moved.
+// persist repeats a step of a transfer that has begun, so that a short outage does not waste hours. The clients retry
+// only for seconds. It stops after six failures in a row during which no new byte moved.
 func (s *remote) persist(ctx context.Context, moved func() int64, step func() error) error {
 	const mostFailures = 6
 	for failures, before := 0, moved(); ; failures++ {
@@ -63,7 +69,10 @@ func (s *remote) persist(ctx context.Context, moved func() int64, step func() er
 
 func isTransient(err error) bool {
 	r := store.ReasonOf(err)
-	return r == store.ReasonUnreachable || r == store.ReasonTimeout || r == store.ReasonUnavailable || r == store.ReasonDNS
+	return r == store.ReasonUnreachable ||
+		r == store.ReasonTimeout ||
+		r == store.ReasonUnavailable ||
+		r == store.ReasonDNS
 }
 
 // meter adds up the progress of concurrent parts.

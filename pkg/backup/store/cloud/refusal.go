@@ -21,18 +21,23 @@ var codes = map[store.Reason][]string{
 	store.ReasonNotFound: {"NoSuchKey", "BlobNotFound"},
 	store.ReasonNoBucket: {"NoSuchBucket", "ContainerNotFound", "ContainerBeingDeleted"},
 	store.ReasonClock:    {"RequestTimeTooSkewed"},
-	store.ReasonRegion:   {"PermanentRedirect", "InvalidRegion", "InvalidRegionName", "IllegalLocationConstraintException"},
+	store.ReasonRegion: {
+		"PermanentRedirect", "InvalidRegion", "InvalidRegionName", "IllegalLocationConstraintException",
+	},
 	store.ReasonKey: {
-		"InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "TokenRefreshRequired", "InvalidSecurity",
+		"InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "TokenRefreshRequired",
+		"InvalidSecurity",
 		"AuthenticationFailed", "AuthorizationFailure", "InvalidAuthenticationInfo", "NoAuthenticationInformation",
 	},
 	store.ReasonFull: {
-		"QuotaExceeded", "XMinioStorageFull", "XMinioAdminBucketQuotaExceeded", "InsufficientCapacity", "InsufficientStorage",
+		"QuotaExceeded", "XMinioStorageFull", "XMinioAdminBucketQuotaExceeded", "InsufficientCapacity",
+		"InsufficientStorage",
 		"storage_cap_exceeded",
 	},
 	store.ReasonReadOnly: {"AccountIsDisabled", "AllAccessDisabled"},
 	store.ReasonLocked: {
-		"ObjectLocked", "ObjectLockedByBucketPolicy", "RetentionPolicyNotMet", "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold",
+		"ObjectLocked", "ObjectLockedByBucketPolicy", "RetentionPolicyNotMet", "BlobImmutableDueToPolicy",
+		"BlobImmutableDueToLegalHold",
 		"SnapshotsPresent", "LeaseIdMissing",
 	},
 	store.ReasonArchived: {"InvalidObjectState", "BlobArchived", "BlobBeingRehydrated"},
@@ -53,7 +58,8 @@ func (a *answer) says(words ...string) bool {
 
 // ofKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
 func (a *answer) ofKMS() bool {
-	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) || strings.HasPrefix(a.Code, "CloudKms") ||
+	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) ||
+		strings.HasPrefix(a.Code, "CloudKms") ||
 		(a.status == http.StatusForbidden && a.says("kms:"))
 }
 
@@ -116,37 +122,49 @@ func (p place) refused(op operation, a *answer) *store.Error {
 			return store.NotFound(host, op.key)
 		}
 	case store.ReasonNoBucket:
-		return failure(r, "create it, or correct "+p.choose("store.s3.bucket", "store.azure.containerURL"), "%s has no %s", host, bucket)
+		return failure(r, "create it, or correct "+p.choose("store.s3.bucket", "store.azure.containerURL"),
+			"%s has no %s", host, bucket)
 	case store.ReasonKey:
 		return p.wrongKey(a)
 	case store.ReasonDenied:
-		return failure(r, p.grant(op.right, a), "%s does not allow %s to %s %s (%s)", host, p.user(), op.verb, bucket, a.brief())
+		return failure(r, p.grant(op.right, a), "%s does not allow %s to %s %s (%s)",
+			host, p.user(), op.verb, bucket, a.brief())
 	case store.ReasonClock:
-		return failure(r, "synchronize the clocks of the node and of the store", "the clock of this machine %s that of %s", skew(a), host)
+		return failure(r, "synchronize the clocks of the node and of the store",
+			"the clock of this machine %s that of %s", skew(a), host)
 	case store.ReasonRegion:
 		if plain.MatchString(a.Region) {
-			return failure(r, "set store.s3.region to "+a.Region, "%s in %s is in the region %s", bucket, host, a.Region)
+			return failure(r, "set store.s3.region to "+a.Region,
+				"%s in %s is in the region %s", bucket, host, a.Region)
 		}
-		return failure(r, "set store.s3.region to the region of the bucket", "%s refuses the region for %s (%s)", host, bucket, a.brief())
+		return failure(r, "set store.s3.region to the region of the bucket",
+			"%s refuses the region for %s (%s)", host, bucket, a.brief())
 	case store.ReasonFull:
-		return failure(r, "add space or raise the quota, or lower backup.retentionDays", "%s has no space left for %s (%s)", host, bucket, a.brief())
+		return failure(r, "add space or raise the quota, or lower backup.retentionDays",
+			"%s has no space left for %s (%s)", host, bucket, a.brief())
 	case store.ReasonReadOnly:
-		return failure(r, "make it writable, and check its quota", "%s in %s is read-only or disabled (%s)", bucket, host, a.brief())
+		return failure(r, "make it writable, and check its quota",
+			"%s in %s is read-only or disabled (%s)", bucket, host, a.brief())
 	case store.ReasonLocked:
 		if a.Code == "SnapshotsPresent" || a.Code == "LeaseIdMissing" {
-			return failure(r, "delete the snapshots of the blob, or break its lease", "%s in %s has snapshots or a lease (%s)", op.key, host, a.brief())
+			return failure(r, "delete the snapshots of the blob, or break its lease",
+				"%s in %s has snapshots or a lease (%s)", op.key, host, a.brief())
 		}
-		return failure(r, "keep backup.retentionDays above the period of the lock", "%s in %s is protected by a lock", op.key, host)
+		return failure(r, "keep backup.retentionDays above the period of the lock",
+			"%s in %s is protected by a lock", op.key, host)
 	case store.ReasonArchived:
 		return store.Archived(host, op.key)
 	case store.ReasonTooLarge:
-		return failure(r, "raise the size limit of the store or of the proxy before it", "%s refuses the size of an upload (%s)", host, a.brief())
+		return failure(r, "raise the size limit of the store or of the proxy before it",
+			"%s refuses the size of an upload (%s)", host, a.brief())
 	case store.ReasonDamaged:
-		return failure(r, "try again; if it repeats, check the store and the network", "%s changed on its way to or from %s (%s)", op.key, host, a.brief())
+		return failure(r, "try again; if it repeats, check the store and the network",
+			"%s changed on its way to or from %s (%s)", op.key, host, a.brief())
 	case store.ReasonUnavailable:
 		if op.right == write && a.Code == "InternalError" {
 			// SeaweedFS says no more than this when it is full or read-only.
-			return failure(r, "check the free space of the store, the quota of the bucket, and that it is not read-only",
+			return failure(r,
+				"check the free space of the store, the quota of the bucket, and that it is not read-only",
 				"%s fails to write to %s (%s)", host, bucket, a.brief())
 		}
 		return failure(r, "check the health of the store", "%s is failing or overloaded (%s)", host, a.brief())
@@ -158,11 +176,14 @@ func (p place) refused(op operation, a *answer) *store.Error {
 			"%s does not answer like %s (%s)", host, p.choose("an S3 store", "Azure Blob Storage"), a.brief())
 	default:
 		if a.Code == "NoSuchUpload" || a.Code == "InvalidPart" || a.Code == "InvalidBlockList" {
-			return failure(r, "wait for the upload to start again; if this repeats, check what discards unfinished uploads in "+bucket,
+			return failure(r,
+				"wait for the upload to start again; if this repeats, check what discards unfinished uploads in "+
+					bucket,
 				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.brief())
 		}
 	}
-	return failure(store.ReasonOther, "look for this code in the store's documentation and log", "%s refuses to %s %s (%s)", host, op.verb, bucket, a.brief())
+	return failure(store.ReasonOther, "look for this code in the store's documentation and log",
+		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.brief())
 }
 
 func (p place) wrongKey(a *answer) *store.Error {
@@ -186,13 +207,15 @@ func (p place) wrongKey(a *answer) *store.Error {
 func (p place) grant(r right, a *answer) string {
 	switch {
 	case a.ofKMS():
-		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and kms:Decrypt on it to " + p.user()
+		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and " +
+			"kms:Decrypt on it to " + p.user()
 	case p.location.S3 != nil:
 		return "grant " + r.s3 + " to " + p.user()
 	case a.Code == "AuthorizationSourceIPMismatch":
 		return "put a SAS token that allows the addresses of the cluster in " + p.origin()
 	case p.hasKeys():
-		return "put a SAS token for the container with the permissions r, w, d and l in " + p.origin() + "; this request needs " + r.sas
+		return "put a SAS token for the container with the permissions r, w, d and l in " + p.origin() +
+			"; this request needs " + r.sas
 	}
 	return "give the identity the role Storage Blob Data Contributor on the container"
 }

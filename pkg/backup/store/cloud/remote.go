@@ -16,7 +16,8 @@ import (
 // backend is the protocol of one kind of store. Its keys include the prefix, and its errors are those of its client.
 type backend interface {
 	put(ctx context.Context, key string, body *part) error
-	// begin starts an upload in parts, which are numbered from 0. finish joins them by the tags that putPart has returned.
+	// begin starts an upload in parts, which are numbered from 0. finish joins them by the tags that
+	// putPart has returned.
 	begin(ctx context.Context, key string) (id string, err error)
 	putPart(ctx context.Context, key, id string, number int, body *part) (tag string, err error)
 	finish(ctx context.Context, key, id string, tags []string) error
@@ -61,7 +62,12 @@ func (s *remote) Close() error {
 }
 
 // do runs requests that fail when they stall, and explains their failure.
-func (s *remote) do(ctx context.Context, op operation, silence time.Duration, requests func(context.Context) error) error {
+func (s *remote) do(
+	ctx context.Context,
+	op operation,
+	silence time.Duration,
+	requests func(context.Context) error,
+) error {
 	c := &call{silence: silence, lists: op.right == list}
 	err := requests(context.WithValue(ctx, callKey{}, c))
 	if err == nil {
@@ -102,7 +108,9 @@ func (e expired) Unwrap() []error { return []error{e.last, context.DeadlineExcee
 
 func (s *remote) Put(ctx context.Context, key string, data []byte) error {
 	return s.small(ctx, operation{right: write, key: key}, func(ctx context.Context) error {
-		return send(bytes.NewReader(data), 0, int64(len(data)), &meter{}, func(p *part) error { return s.backend.put(ctx, s.prefix+key, p) })
+		return send(bytes.NewReader(data), 0, int64(len(data)), &meter{}, func(p *part) error {
+			return s.backend.put(ctx, s.prefix+key, p)
+		})
 	})
 }
 
@@ -142,7 +150,9 @@ func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err erro
 }
 
 func (s *remote) Delete(ctx context.Context, key string) error {
-	err := s.small(ctx, operation{right: remove, key: key}, func(ctx context.Context) error { return s.backend.remove(ctx, s.prefix+key) })
+	err := s.small(ctx, operation{right: remove, key: key}, func(ctx context.Context) error {
+		return s.backend.remove(ctx, s.prefix+key)
+	})
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}

@@ -64,20 +64,32 @@ func TestResumeDownload(t *testing.T) {
 			"file lost":          {then: serveVersion(0), lose: transfer.PartialSuffix, requests: 10},
 			"replaced meanwhile": {then: serveVersion(1), version: 1, requests: 10},
 			"replaced midway":    {then: atLastRange(serveVersion(1)), reason: store.ReasonDamaged},
-			"ranges ignored": {version: 1, requests: 2, then: func(w http.ResponseWriter, r *http.Request) {
-				r.Header.Del("Range")
-				serveVersion(1)(w, r)
-			}},
-			"ranges refused": {version: 1, requests: 2, then: func(w http.ResponseWriter, r *http.Request) {
-				if r.Header.Get("Range") != "" {
-					refuse(w, 501, "NotImplemented", "")
-				} else {
+			"ranges ignored": {
+				version:  1,
+				requests: 2,
+				then: func(w http.ResponseWriter, r *http.Request) {
+					r.Header.Del("Range")
 					serveVersion(1)(w, r)
-				}
-			}},
-			"no ETag": {version: 1, requests: 2, then: func(w http.ResponseWriter, r *http.Request) {
-				http.ServeContent(w, r, "", time.Now(), bytes.NewReader(twoVersions()[1]))
-			}},
+				},
+			},
+			"ranges refused": {
+				version:  1,
+				requests: 2,
+				then: func(w http.ResponseWriter, r *http.Request) {
+					if r.Header.Get("Range") != "" {
+						refuse(w, 501, "NotImplemented", "")
+					} else {
+						serveVersion(1)(w, r)
+					}
+				},
+			},
+			"no ETag": {
+				version:  1,
+				requests: 2,
+				then: func(w http.ResponseWriter, r *http.Request) {
+					http.ServeContent(w, r, "", time.Now(), bytes.NewReader(twoVersions()[1]))
+				},
+			},
 		} {
 			t.Run(name, func(t *testing.T) {
 				file := filepath.Join(t.TempDir(), "a")
@@ -89,7 +101,9 @@ func TestResumeDownload(t *testing.T) {
 						h(w, r)
 					})), noEnv)
 					s.limits.partSize = 2 << 20
-					err := transfer.Direct{Store: s}.Download(t.Context(), "a", file, transfer.Content{Bytes: store.PartBytes + 1}, nil)
+					err := transfer.Direct{Store: s}.Download(
+						t.Context(), "a", file, transfer.Content{Bytes: store.PartBytes + 1}, nil,
+					)
 					return int(requests.Load()), err
 				}
 				_, err := download(atLastRange(http.NotFound))
@@ -105,7 +119,8 @@ func TestResumeDownload(t *testing.T) {
 				}
 				must(t, err)
 				if got, _ := os.ReadFile(file); requests > c.requests || !bytes.Equal(got, twoVersions()[c.version]) {
-					t.Errorf("%d bytes after %d requests; want version %d after at most %d", len(got), requests, c.version, c.requests)
+					t.Errorf("%d bytes after %d requests; want version %d after at most %d",
+						len(got), requests, c.version, c.requests)
 				}
 				if c.version == 0 {
 					if requests, err = download(c.then); requests != 1 || err != nil {
@@ -120,7 +135,9 @@ func TestResumeDownload(t *testing.T) {
 func TestDownload_DoesNotContinueWithoutAVersion(t *testing.T) {
 	t.Parallel()
 	url := serve(t, func(w http.ResponseWriter, r *http.Request) {
-		http.ServeContent(&cutOff{ResponseWriter: w, left: 1000}, r, "", time.Now(), bytes.NewReader(make([]byte, 2000)))
+		http.ServeContent(
+			&cutOff{ResponseWriter: w, left: 1000}, r, "", time.Now(), bytes.NewReader(make([]byte, 2000)),
+		)
 	})
 	_, err := mustOpen(t, inS3(url), noEnv).Download(t.Context(), "a", io.Discard, nil)
 	wantFailure(t, err, store.ReasonOther, "cannot continue it")
@@ -138,11 +155,21 @@ func TestResumeUpload(t *testing.T) {
 		"refused for good":    {code: "AccessDenied", refusals: mostRefusals, uploads: 2, between: nil},
 		"upload lost":         {code: "NoSuchUpload", refusals: 1, uploads: 2, between: nil},
 		"store full":          {code: "QuotaExceeded", refusals: 1, uploads: 2, between: nil},
-		"file changed":        {code: "AccessDenied", refusals: 1, uploads: 2, between: func(file string) error { return os.Chtimes(file, time.Time{}, time.Unix(1, 0)) }},
-		"no journal possible": {code: "AccessDenied", refusals: 1, uploads: 2, between: func(file string) error {
-			os.Remove(file + transfer.JournalSuffix)
-			return os.Mkdir(file+transfer.JournalSuffix, 0o700)
-		}},
+		"file changed": {
+			code:     "AccessDenied",
+			refusals: 1,
+			uploads:  2,
+			between:  func(file string) error { return os.Chtimes(file, time.Time{}, time.Unix(1, 0)) },
+		},
+		"no journal possible": {
+			code:     "AccessDenied",
+			refusals: 1,
+			uploads:  2,
+			between: func(file string) error {
+				os.Remove(file + transfer.JournalSuffix)
+				return os.Mkdir(file+transfer.JournalSuffix, 0o700)
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var uploads, parts, joins atomic.Int32
@@ -159,7 +186,11 @@ func TestResumeUpload(t *testing.T) {
 				case r.Method != http.MethodPost:
 					refuse(w, 501, "NotImplemented", "")
 				case q.Has("uploads"):
-					fmt.Fprintf(w, "<InitiateMultipartUploadResult><UploadId>%d</UploadId></InitiateMultipartUploadResult>", uploads.Add(1))
+					fmt.Fprintf(
+						w,
+						"<InitiateMultipartUploadResult><UploadId>%d</UploadId></InitiateMultipartUploadResult>",
+						uploads.Add(1),
+					)
 				case strings.Count(string(body), "of"+q.Get("uploadId")) != 3 || int(joins.Add(1)) <= c.refusals:
 					refuse(w, map[bool]int{true: 404, false: 403}[c.code == "NoSuchUpload"], c.code, "")
 				default:
@@ -178,7 +209,10 @@ func TestResumeUpload(t *testing.T) {
 				must(t, c.between(file))
 			}
 			got, err := mover.Upload(t.Context(), file, "a", nil)
-			if err != nil || got.SHA256 != fmt.Sprintf("%x", sha256.Sum256(data)) || int(uploads.Load()) != c.uploads || int(parts.Load()) != 3*c.uploads {
+			if err != nil ||
+				got.SHA256 != fmt.Sprintf("%x", sha256.Sum256(data)) ||
+				int(uploads.Load()) != c.uploads ||
+				int(parts.Load()) != 3*c.uploads {
 				t.Errorf("%v, %v after %d uploads with %d parts", got, err, uploads.Load(), parts.Load())
 			}
 		})
@@ -197,14 +231,17 @@ func TestAbortUploads_SparesLiveOnes(t *testing.T) {
 		case id == "":
 			fmt.Fprint(w, "<ListMultipartUploadsResult>")
 			for id, age := range map[string]int{"live": 9, "idle": 3, "hidden": 6, "hidden-old": 8} {
-				fmt.Fprintf(w, "<Upload><Key>a</Key><UploadId>%s</UploadId><Initiated>%s</Initiated></Upload>", id, daysAgo(age))
+				fmt.Fprintf(w, "<Upload><Key>a</Key><UploadId>%s</UploadId><Initiated>%s</Initiated></Upload>", id,
+					daysAgo(age))
 			}
 			fmt.Fprint(w, "</ListMultipartUploadsResult>")
 		case strings.HasPrefix(id, "hidden"):
 			refuse(w, 403, "AccessDenied", "")
 		default:
-			fmt.Fprintf(w, "<ListPartsResult><IsTruncated>%t</IsTruncated><NextPartNumberMarker>1</NextPartNumberMarker>"+
-				"<Part><LastModified>%s</LastModified></Part></ListPartsResult>", first, daysAgo(map[bool]int{true: 2}[first || id == "idle"]))
+			fmt.Fprintf(w,
+				"<ListPartsResult><IsTruncated>%t</IsTruncated><NextPartNumberMarker>1</NextPartNumberMarker>"+
+					"<Part><LastModified>%s</LastModified></Part></ListPartsResult>", first,
+				daysAgo(map[bool]int{true: 2}[first || id == "idle"]))
 		}
 	})
 	n, err := mustOpen(t, inS3(url), noEnv).AbortUploads(t.Context(), "", time.Now().AddDate(0, 0, -1))

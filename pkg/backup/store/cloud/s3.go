@@ -28,7 +28,10 @@ type s3 struct {
 }
 
 var addressingStyles = map[string]minio.BucketLookupType{
-	"": minio.BucketLookupAuto, "Auto": minio.BucketLookupAuto, "Path": minio.BucketLookupPath, "VirtualHost": minio.BucketLookupDNS,
+	"":            minio.BucketLookupAuto,
+	"Auto":        minio.BucketLookupAuto,
+	"Path":        minio.BucketLookupPath,
+	"VirtualHost": minio.BucketLookupDNS,
 }
 
 func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *identity) (*s3, error) {
@@ -54,20 +57,26 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 		}
 	}
 	client, err := minio.NewCore(u.Host, &minio.Options{
-		Creds: keys, Secure: u.Scheme == "https", Transport: transport, Region: l.Region, BucketLookup: style, MaxRetries: 5,
+		Creds:        keys,
+		Secure:       u.Scheme == "https",
+		Transport:    transport,
+		Region:       l.Region,
+		BucketLookup: style,
+		MaxRetries:   5,
 	})
 	if err != nil {
 		return nil, invalid(field+" does not have a valid host name", "write "+field+" like "+example)
 	}
-	// The client would replace each of Amazon's hosts with its dual-stack name, which the private DNS of a VPC endpoint and a
-	// firewall's list of hosts do not cover.
+	// The client would replace each of Amazon's hosts with its dual-stack name, which the private DNS of a VPC endpoint
+	// and a firewall's list of hosts do not cover.
 	client.SetS3EnableDualstack(strings.Contains(u.Host, "dualstack"))
 	return &s3{client: client, bucket: l.Bucket}, nil
 }
 
 // The signature covers the MD5 instead of a second hash of the body, which every store accepts.
 func (s *s3) put(ctx context.Context, key string, body *part) error {
-	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(), base64.StdEncoding.EncodeToString(body.md5), "",
+	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(),
+		base64.StdEncoding.EncodeToString(body.md5), "",
 		minio.PutObjectOptions{DisableContentSha256: true})
 	return err
 }
@@ -85,8 +94,10 @@ func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, e
 
 func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {
 	info, err := s.client.StatObject(ctx, s.bucket, key, minio.StatObjectOptions{})
-	if status := minio.ToErrorResponse(err).StatusCode; (status >= 300 && status < 500) || cold(info.Metadata.Get("X-Amz-Storage-Class")) {
-		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong key like a missing right.
+	if status := minio.ToErrorResponse(err).StatusCode; (status >= 300 && status < 500) ||
+		cold(info.Metadata.Get("X-Amz-Storage-Class")) {
+		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong
+		// key like a missing right.
 		// It also succeeds for an object that cannot be read.
 		body, found, _, err := s.client.GetObject(ctx, s.bucket, key, minio.GetObjectOptions{})
 		if err != nil {
@@ -99,7 +110,11 @@ func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {
 }
 
 func objectOf(info minio.ObjectInfo) store.Object {
-	return store.Object{Size: info.Size, Modified: info.LastModified, Versioned: info.VersionID != "" && info.VersionID != "null"}
+	return store.Object{
+		Size:      info.Size,
+		Modified:  info.LastModified,
+		Versioned: info.VersionID != "" && info.VersionID != "null",
+	}
 }
 
 func cold(class string) bool { return class == "GLACIER" || class == "DEEP_ARCHIVE" }
@@ -111,7 +126,11 @@ func (s *s3) remove(ctx context.Context, key string) error {
 func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		o := minio.ListObjectsOptions{
-			Prefix: q.Prefix, StartAfter: earlier(q.StartAfter), Recursive: !q.Folders, FetchOwner: new(false), UseV1: s.listV1.Load(),
+			Prefix:     q.Prefix,
+			StartAfter: earlier(q.StartAfter),
+			Recursive:  !q.Folders,
+			FetchOwner: new(false),
+			UseV1:      s.listV1.Load(),
 		}
 		for again := true; again; {
 			again = false
@@ -122,7 +141,12 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 					again = true
 					break
 				}
-				if !yield(store.Object{Key: info.Key, Size: info.Size, Modified: info.LastModified, Cold: cold(info.StorageClass)}, info.Err) {
+				if !yield(store.Object{
+					Key:      info.Key,
+					Size:     info.Size,
+					Modified: info.LastModified,
+					Cold:     cold(info.StorageClass),
+				}, info.Err) {
 					return
 				}
 			}
@@ -130,14 +154,14 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 	}
 }
 
-// earlier returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after its name;
-// a folder with the name that is returned holds only keys that are not wanted.
+// earlier returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after its
+// name; a folder with the name that is returned holds only keys that are not wanted.
 func earlier(key string) string {
 	return key[:max(0, strings.LastIndexFunc(key, func(r rune) bool { return r > '/' }))]
 }
 
-// lacksListV2 also covers a store that ignores the version: the client reports its first truncated page as NotImplemented,
-// before it yields any object.
+// lacksListV2 also covers a store that ignores the version: the client reports its first truncated page as
+// NotImplemented, before it yields any object.
 func lacksListV2(err error) bool {
 	e := minio.ToErrorResponse(err)
 	return e.Code == minio.NotImplemented || e.StatusCode == http.StatusNotImplemented
@@ -170,15 +194,17 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 	}
 }
 
-// idle reports whether an upload has got no part since a time. One of unknown age can be running: SeaweedFS tells only the times of
-// its parts. If the store or the key cannot list those, the upload gets six more days.
+// idle reports whether an upload has got no part since a time. One of unknown age can be running: SeaweedFS tells only
+// the times of its parts. If the store or the key cannot list those, the upload gets six more days.
 func (s *s3) idle(ctx context.Context, u minio.ObjectMultipartInfo, since time.Time) bool {
 	for marker := 0; u.Initiated.Before(since); {
 		page, err := s.client.ListObjectParts(ctx, s.bucket, u.Key, u.UploadID, marker, 1000)
 		switch {
 		case err != nil:
 			return !u.Initiated.IsZero() && u.Initiated.Before(since.AddDate(0, 0, -6))
-		case slices.ContainsFunc(page.ObjectParts, func(p minio.ObjectPart) bool { return !p.LastModified.Before(since) }):
+		case slices.ContainsFunc(page.ObjectParts, func(p minio.ObjectPart) bool {
+			return !p.LastModified.Before(since)
+		}):
 			return false
 		case !page.IsTruncated || page.NextPartNumberMarker <= marker:
 			return !u.Initiated.IsZero() || marker+len(page.ObjectParts) > 0

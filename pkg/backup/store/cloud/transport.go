@@ -38,7 +38,11 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 		config.RootCAs.AppendCertsFromPEM([]byte(pem))
 	}
 	env := func(name string) string { return cmp.Or(getenv(name), getenv(strings.ToLower(name))) }
-	proxy := (&httpproxy.Config{HTTPProxy: env("HTTP_PROXY"), HTTPSProxy: env("HTTPS_PROXY"), NoProxy: env("NO_PROXY")}).ProxyFunc()
+	proxy := (&httpproxy.Config{
+		HTTPProxy:  env("HTTP_PROXY"),
+		HTTPSProxy: env("HTTPS_PROXY"),
+		NoProxy:    env("NO_PROXY"),
+	}).ProxyFunc()
 	// Without HTTP/2 each part has a connection of its own, which is faster.
 	return &http.Transport{
 		Proxy: func(r *http.Request) (*url.URL, error) {
@@ -121,7 +125,10 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	c.failure = nil
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
 	if resp.StatusCode >= 300 {
-		c.refusal = readAnswer(resp, time.Now()) //nolint:forbidigo // compared with the clock that the clients sign with
+		c.refusal = readAnswer(
+			resp,
+			time.Now(),
+		) //nolint:forbidigo // compared with the clock that the clients sign with
 	} else if c.lists && !r.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}

@@ -15,7 +15,8 @@ import (
 const (
 	mostParts    = 10_000 // of S3; Azure allows more
 	abortTimeout = 5 * time.Second
-	// mostRefusals is how many attempts in a row can add no part, in a store that answers, before an upload starts again.
+	// mostRefusals is how many attempts in a row can add no part, in a store that answers, before an
+	// upload starts again.
 	mostRefusals = 6
 	// joinRate is the least speed, in bytes a second, of a store that copies the parts to join them.
 	joinRate = 20 << 20
@@ -35,7 +36,14 @@ func (s *remote) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 	return s.ResumeUpload(ctx, key, from, size, noJournal{}, progress)
 }
 
-func (s *remote) ResumeUpload(ctx context.Context, key string, from io.ReaderAt, size int64, j store.Journal, progress store.Progress) error {
+func (s *remote) ResumeUpload(
+	ctx context.Context,
+	key string,
+	from io.ReaderAt,
+	size int64,
+	j store.Journal,
+	progress store.Progress,
+) error {
 	if err := store.CheckKey(key); err != nil {
 		return err
 	}
@@ -71,7 +79,9 @@ func (s *remote) ResumeUpload(ctx context.Context, key string, from io.ReaderAt,
 	})
 	if err == nil {
 		patience := s.limits.assembly + time.Duration(size/joinRate)*time.Second
-		err = s.do(ctx, op, patience, func(ctx context.Context) error { return s.backend.finish(ctx, s.prefix+key, id, tags) })
+		err = s.do(ctx, op, patience, func(ctx context.Context) error {
+			return s.backend.finish(ctx, s.prefix+key, id, tags)
+		})
 	}
 	if err != nil && ctx.Err() == nil && s.hopeless(ctx, key, j, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
@@ -81,7 +91,8 @@ func (s *remote) ResumeUpload(ctx context.Context, key string, from io.ReaderAt,
 	return err
 }
 
-// hopeless reports whether an upload that has failed must start again. In a full store, its parts would keep log backups out.
+// hopeless reports whether an upload that has failed must start again. In a full store, its parts would
+// keep log backups out.
 func (s *remote) hopeless(ctx context.Context, key string, j store.Journal, err error) bool {
 	switch store.ReasonOf(err) {
 	case store.ReasonOther, store.ReasonNotFound, store.ReasonFull, store.ReasonTooLarge, store.ReasonLocked:

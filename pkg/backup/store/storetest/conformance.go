@@ -18,7 +18,11 @@ import (
 // must be enough for an upload in several parts.
 func Conformance(t *testing.T, large int, open func(*testing.T) store.Store) {
 	for name, test := range map[string]func(*testing.T, store.Store){
-		"SmallObjects": smallObjects, "Missing": missing, "Listing": listing, "BadKeys": badKeys, "Canceled": canceled,
+		"SmallObjects": smallObjects,
+		"Missing":      missing,
+		"Listing":      listing,
+		"BadKeys":      badKeys,
+		"Canceled":     canceled,
 		"Transfers":    func(t *testing.T, s store.Store) { transfers(t, s, large) },
 		"FailedUpload": func(t *testing.T, s store.Store) { failedUpload(t, s, large) },
 		"Check": func(t *testing.T, s store.Store) {
@@ -62,7 +66,13 @@ func wantKeys(t *testing.T, s store.Store, q store.Query, want ...string) {
 
 func smallObjects(t *testing.T, s store.Store) {
 	ctx := t.Context()
-	for key, text := range map[string]string{"empty": "", "a/b.json": "{}", "Orders": "upper", "orders": "lower", "odd/a b+c%20&é]#?": "odd"} {
+	for key, text := range map[string]string{
+		"empty":             "",
+		"a/b.json":          "{}",
+		"Orders":            "upper",
+		"orders":            "lower",
+		"odd/a b+c%20&é]#?": "odd",
+	} {
 		must(t, s.Put(ctx, key, []byte(text)))
 		got, err := s.Get(ctx, key, int64(len(text)))
 		if err != nil || string(got) != text {
@@ -163,7 +173,11 @@ func transfers(t *testing.T, s store.Store, large int) {
 		seen = 0
 		var got bytes.Buffer
 		n, err := s.Download(t.Context(), key, &got, progress)
-		if want := int64(size); err != nil || n != want || seen != want || uploaded != want || !bytes.Equal(got.Bytes(), data) {
+		if want := int64(size); err != nil ||
+			n != want ||
+			seen != want ||
+			uploaded != want ||
+			!bytes.Equal(got.Bytes(), data) {
 			t.Errorf("%d bytes: %d came back, %v; progress ended at %d and %d", size, n, err, uploaded, seen)
 		}
 	}
@@ -184,7 +198,9 @@ func failedUpload(t *testing.T, s store.Store, large int) {
 		if err := s.Upload(t.Context(), "a", brokenDisk{}, size, nil); !errors.Is(err, errDisk) {
 			t.Errorf("%d bytes from a broken disk: %v", size, err)
 		}
-		if err := s.Upload(t.Context(), "a", bytes.NewReader(make([]byte, 10)), size, nil); !errors.Is(err, io.ErrUnexpectedEOF) {
+		if err := s.Upload(
+			t.Context(), "a", bytes.NewReader(make([]byte, 10)), size, nil,
+		); !errors.Is(err, io.ErrUnexpectedEOF) {
 			t.Errorf("%d bytes from a source of 10: %v", size, err)
 		}
 	}

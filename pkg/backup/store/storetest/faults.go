@@ -34,10 +34,11 @@ type Faults struct {
 	RefuseOverwrites bool
 	// Unordered lists each page in the order of a hash of its keys.
 	Unordered bool
-	// LoseAnswer is called after each write and delete, without a lock. If it returns true, the request has its effect and fails
-	// with [store.ReasonTimeout].
+	// LoseAnswer is called after each write and delete, without a lock. If it returns true, the request has its effect
+	// and fails with [store.ReasonTimeout].
 	LoseAnswer func(op Op, key string) bool
-	// Unlisted says which objects a listing skips, and Cold which are in an archive tier. Both are called without a lock.
+	// Unlisted says which objects a listing skips, and Cold which are in an archive tier. Both are called
+	// without a lock.
 	Unlisted, Cold func(key string) bool
 	// Latency delays every request.
 	Latency time.Duration
@@ -135,8 +136,14 @@ func (m *Memory) count(op Op, size int64) (delay time.Duration) {
 	defer m.mu.Unlock()
 	r := &m.requests
 	*map[Op]*int{
-		OpPut: &r.Put, OpGet: &r.Get, OpUpload: &r.Upload, OpDownload: &r.Download,
-		OpStat: &r.Stat, OpList: &r.List, OpDelete: &r.Delete, OpAbort: &r.Abort,
+		OpPut:      &r.Put,
+		OpGet:      &r.Get,
+		OpUpload:   &r.Upload,
+		OpDownload: &r.Download,
+		OpStat:     &r.Stat,
+		OpList:     &r.List,
+		OpDelete:   &r.Delete,
+		OpAbort:    &r.Abort,
 	}[op]++
 	if rate := m.faults.BytesPerSecond; rate > 0 {
 		delay = time.Duration(float64(size) / float64(rate) * float64(time.Second))
@@ -148,11 +155,23 @@ func (f Faults) of(op Op, key string, exists bool) error {
 	deletes := op == OpDelete || op == OpAbort
 	switch {
 	case f.Down:
-		return &store.Error{Reason: store.ReasonUnreachable, Message: Host + " refuses the connection", Remedy: "start the store"}
+		return &store.Error{
+			Reason:  store.ReasonUnreachable,
+			Message: Host + " refuses the connection",
+			Remedy:  "start the store",
+		}
 	case f.ReadOnly && (deletes || op == OpPut || op == OpUpload):
-		return &store.Error{Reason: store.ReasonReadOnly, Message: Host + " is read-only", Remedy: "make the store writable"}
+		return &store.Error{
+			Reason:  store.ReasonReadOnly,
+			Message: Host + " is read-only",
+			Remedy:  "make the store writable",
+		}
 	case f.RefuseDeletes && deletes:
-		return &store.Error{Reason: store.ReasonDenied, Message: Host + " does not allow the key to delete", Remedy: "grant the right"}
+		return &store.Error{
+			Reason:  store.ReasonDenied,
+			Message: Host + " does not allow the key to delete",
+			Remedy:  "grant the right",
+		}
 	case f.RefuseOverwrites && exists && (op == OpPut || op == OpUpload):
 		return &store.Error{Reason: store.ReasonLocked, Message: key + " in " + Host + " is protected by a lock"}
 	case f.Cold != nil && exists && (op == OpGet || op == OpDownload || op == OpStat) && f.Cold(key):

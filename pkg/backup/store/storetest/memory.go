@@ -21,7 +21,8 @@ const Host = "store.test"
 // pageSize is the number of keys in one answer of S3.
 const pageSize = 1000
 
-// Memory is a [store.Store] in memory. It starts no goroutine and waits only on timers, so it works under testing/synctest.
+// Memory is a [store.Store] in memory. It starts no goroutine and waits only on timers, so it works under
+// testing/synctest.
 // The zero value is an empty store.
 type Memory struct {
 	// Length returns the size that Stat and List report for a content. It can be nil.
@@ -44,7 +45,8 @@ type object struct {
 // New returns an empty store.
 func New() *Memory { return &Memory{} }
 
-// Keys returns all keys in order. It is not counted and ignores faults, as do [Memory.Peek], [Memory.Poke] and [Memory.Remove].
+// Keys returns all keys in order. It is not counted and ignores faults, as do [Memory.Peek],
+// [Memory.Poke] and [Memory.Remove].
 func (m *Memory) Keys() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -69,7 +71,10 @@ func (m *Memory) Poke(key string, data []byte) {
 	} else {
 		m.sorted = nil
 	}
-	m.objects[key] = object{data: bytes.Clone(data), modified: time.Now()} //nolint:forbidigo // virtual under testing/synctest
+	m.objects[key] = object{
+		data:     bytes.Clone(data),
+		modified: time.Now(),
+	} //nolint:forbidigo // virtual under testing/synctest
 }
 
 // Remove deletes an object, as a rule of the bucket does.

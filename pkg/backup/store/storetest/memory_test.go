@@ -59,7 +59,8 @@ func TestCheck_TellsFaultsApart(t *testing.T) {
 		{faults: Faults{}, want: "", onlyDeletes: false},
 	} {
 		m.SetFaults(c.faults)
-		if _, err := store.Check(t.Context(), m, "probe"); store.ReasonOf(err) != c.want || errors.Is(err, store.ErrCannotDelete) != c.onlyDeletes {
+		if _, err := store.Check(t.Context(), m, "probe"); store.ReasonOf(err) != c.want ||
+			errors.Is(err, store.ErrCannotDelete) != c.onlyDeletes {
 			t.Errorf("%+v: %v", c.faults, err)
 		}
 	}

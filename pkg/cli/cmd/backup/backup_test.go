@@ -51,7 +51,9 @@ func run(t *testing.T, a *clitest.API, line string) outcome {
 	if a != nil {
 		kubeconfig = a.Kubeconfig(t, t.TempDir(), "prod")
 	}
-	code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, append(strings.Fields(line), "--kubeconfig", kubeconfig))
+	code := cli.Execute(
+		t.Context(), cli.NewRoot("kubectl-mssql", s), s, append(strings.Fields(line), "--kubeconfig", kubeconfig),
+	)
 	return outcome{code: code, out: out.String(), errOut: errOut.String()}
 }
 
@@ -59,7 +61,10 @@ func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: 
 
 func policy() *v1alpha1.BackupSpec {
 	return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{
-		Bucket: "sql", Prefix: "prod", Endpoint: "https://s3.example.com", CredentialsSecretRef: &v1alpha1.SecretReference{Name: "keys"},
+		Bucket:               "sql",
+		Prefix:               "prod",
+		Endpoint:             "https://s3.example.com",
+		CredentialsSecretRef: &v1alpha1.SecretReference{Name: "keys"},
 	}}}
 }
 
@@ -74,7 +79,10 @@ func cluster(t *testing.T, p *v1alpha1.BackupSpec) *clitest.API {
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: named("one")}
 	i.Spec.Backup = p
 	a := clitest.Start(t)
-	a.Add(t, g, i, &corev1.Secret{ObjectMeta: named("keys"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}})
+	a.Add(t, g, i, &corev1.Secret{
+		ObjectMeta: named("keys"),
+		Data:       map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")},
+	})
 	a.React(func(_ string, u *unstructured.Unstructured) { set(t, u, int64(99), "status", "observedGeneration") })
 	return a
 }
@@ -96,7 +104,12 @@ func page(t *testing.T, a *clitest.API, pod, path string, v any) {
 
 func reports(t *testing.T, a *clitest.API, pod string, level ag.Level, s *backup.Summary) {
 	t.Helper()
-	page(t, a, pod, managerapi.PathReport, managerapi.Report{Replica: pod, Role: ag.RolePrimary, Level: level, Backups: s})
+	page(t, a, pod, managerapi.PathReport, managerapi.Report{
+		Replica: pod,
+		Role:    ag.RolePrimary,
+		Level:   level,
+		Backups: s,
+	})
 }
 
 func unchanged(t *testing.T, a *clitest.API) {
@@ -117,7 +130,12 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 		{line: "one --database Orders", result: v1alpha1.RequestDone, code: exit.OK, says: "answer for Orders"},
 		{line: "sales", result: v1alpha1.RequestFailed, code: exit.Unexpected, says: "the backup failed: answer"},
 		{line: "sales", result: v1alpha1.RequestRefused, code: exit.Refused, says: "refused the backup: answer"},
-		{line: "sales --wait=false", result: v1alpha1.RequestRunning, code: exit.OK, says: "continues in the background"},
+		{
+			line:   "sales --wait=false",
+			result: v1alpha1.RequestRunning,
+			code:   exit.OK,
+			says:   "continues in the background",
+		},
 		{line: "sales --timeout 1ns", result: v1alpha1.RequestRunning, code: exit.Timeout, says: "cancel backup-"},
 	} {
 		a := cluster(t, policy())
@@ -127,7 +145,11 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 				t.Errorf("the request is %v, %v", q, err)
 				return
 			}
-			set(t, u, map[string]any{"id": q.ID, "result": c.result, "message": "answer for " + q.Target + "all"}, "status", "lastRequest")
+			set(t, u, map[string]any{
+				"id":      q.ID,
+				"result":  c.result,
+				"message": "answer for " + q.Target + "all",
+			}, "status", "lastRequest")
 		})
 		run(t, a, "backup create "+c.line).want(t, c.code, c.says)
 		if c.result == v1alpha1.RequestRunning {
@@ -143,7 +165,9 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 }
 
 func place(bucket string) string {
-	s := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: bucket, Prefix: "prod", Endpoint: "https://s3.example.com"}}
+	s := v1alpha1.StoreSpec{
+		S3: &v1alpha1.S3StoreSpec{Bucket: bucket, Prefix: "prod", Endpoint: "https://s3.example.com"},
+	}
 	return s.Location().Digest()
 }
 
@@ -155,7 +179,13 @@ func TestConfigure_ChecksAnotherBucketOfTheSameHost(t *testing.T) {
 		code    exit.Code
 	}{
 		"1s": {summary: backup.Summary{Place: place("sql"), Known: true}, code: exit.Timeout},
-		"1m": {summary: backup.Summary{Place: place("slq"), Problems: []backup.Problem{{Reason: string(store.ReasonNoBucket), Message: "no bucket slq"}}}, code: exit.Unexpected},
+		"1m": {
+			summary: backup.Summary{
+				Place:    place("slq"),
+				Problems: []backup.Problem{{Reason: string(store.ReasonNoBucket), Message: "no bucket slq"}},
+			},
+			code: exit.Unexpected,
+		},
 	} {
 		a := cluster(t, policy())
 		c.summary.Mode = backup.ModeManaged
@@ -169,7 +199,15 @@ func TestConfigure_WaitsForTheFirstBackups(t *testing.T) {
 	t.Parallel()
 	const flags = " --backup-store s3://sql/prod --backup-endpoint https://s3.example.com --backup-secret keys"
 	summary := func(waiting int, problems ...backup.Problem) *backup.Summary {
-		return &backup.Summary{Mode: backup.ModeManaged, Store: "s3.example.com", Place: place("sql"), Known: true, Databases: 2, Waiting: waiting, Problems: problems}
+		return &backup.Summary{
+			Mode:      backup.ModeManaged,
+			Store:     "s3.example.com",
+			Place:     place("sql"),
+			Known:     true,
+			Databases: 2,
+			Waiting:   waiting,
+			Problems:  problems,
+		}
 	}
 	for _, c := range []struct {
 		name, pod string
@@ -178,15 +216,51 @@ func TestConfigure_WaitsForTheFirstBackups(t *testing.T) {
 		code      exit.Code
 		says      string
 	}{
-		{name: "sales", pod: "sales-1", level: ag.LevelBackups, summary: summary(0), code: exit.OK, says: "2 databases backed up to s3.example.com"},
-		{name: "one", pod: "one-0", level: ag.LevelBackups, summary: summary(0), code: exit.OK, says: "save the recovery key"},
-		{name: "sales", pod: "sales-1", level: ag.LevelBackups, summary: summary(2, backup.Problem{Reason: "KeyRefused", Message: "403", Remedy: "correct it"}), code: exit.Unexpected, says: "backups fail: 403 hint: correct it"},
-		{name: "sales", pod: "sales-1", level: ag.LevelLogins, summary: nil, code: exit.Incompatible, says: "restart sales"},
-		{name: "sales --timeout 1s", pod: "sales-1", level: ag.LevelBackups, summary: summary(1), code: exit.Timeout, says: "no result after"},
+		{
+			name:    "sales",
+			pod:     "sales-1",
+			level:   ag.LevelBackups,
+			summary: summary(0),
+			code:    exit.OK,
+			says:    "2 databases backed up to s3.example.com",
+		},
+		{
+			name:    "one",
+			pod:     "one-0",
+			level:   ag.LevelBackups,
+			summary: summary(0),
+			code:    exit.OK,
+			says:    "save the recovery key",
+		},
+		{
+			name:    "sales",
+			pod:     "sales-1",
+			level:   ag.LevelBackups,
+			summary: summary(2, backup.Problem{Reason: "KeyRefused", Message: "403", Remedy: "correct it"}),
+			code:    exit.Unexpected,
+			says:    "backups fail: 403 hint: correct it",
+		},
+		{
+			name:    "sales",
+			pod:     "sales-1",
+			level:   ag.LevelLogins,
+			summary: nil,
+			code:    exit.Incompatible,
+			says:    "restart sales",
+		},
+		{
+			name:    "sales --timeout 1s",
+			pod:     "sales-1",
+			level:   ag.LevelBackups,
+			summary: summary(1),
+			code:    exit.Timeout,
+			says:    "no result after",
+		},
 	} {
 		a := cluster(t, nil)
 		reports(t, a, c.pod, c.level, c.summary)
-		run(t, a, "backup configure "+c.name+flags).want(t, c.code, "mode External -> Managed", "store s3://sql/prod on s3.example.com", c.says)
+		run(t, a, "backup configure "+c.name+flags).want(t, c.code, "mode External -> Managed",
+			"store s3://sql/prod on s3.example.com", c.says)
 		a.Forget()
 		run(t, a, "backup configure "+c.name+flags).want(t, exit.OK, "already has this backup policy")
 		unchanged(t, a)
@@ -197,7 +271,8 @@ func TestConfigure_AsksBeforeItLosesAnything(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
 	for flags, says := range map[string]string{
-		"--backup-retention-days 7":  "keep 30 days -> 7 days risk backups that only a restore to more than 7 days ago needs are deleted",
+		"--backup-retention-days 7": "keep 30 days -> 7 days risk backups that only a restore to more than 7 days " +
+			"ago needs are deleted",
 		"--backup-mode DiscardLog":   "no later time can be restored",
 		"--backup-mode External":     "other software must back up",
 		"--backup-store s3://other":  "stay in s3://sql/prod on s3.example.com",
@@ -205,7 +280,8 @@ func TestConfigure_AsksBeforeItLosesAnything(t *testing.T) {
 	} {
 		run(t, a, "backup configure sales "+flags).want(t, exit.NotConfirmed, says)
 	}
-	run(t, a, "backup configure sales --backup-retention-days 7 --dry-run=server").want(t, exit.OK, "nothing was changed")
+	run(t, a,
+		"backup configure sales --backup-retention-days 7 --dry-run=server").want(t, exit.OK, "nothing was changed")
 	unchanged(t, a)
 	run(t, a, "backup configure sales --backup-retention-days 60").want(t, exit.OK, "accepted the policy")
 	spec, _, _ := unstructured.NestedMap(a.Get("sqlserveravailabilitygroups", "prod", "sales").Object, "spec", "backup")
@@ -216,7 +292,10 @@ func TestConfigure_AsksBeforeItLosesAnything(t *testing.T) {
 
 func TestConfigure_ShowsThatTLSIsTurnedOff(t *testing.T) {
 	t.Parallel()
-	run(t, cluster(t, policy()), "backup configure sales --backup-endpoint http://s3.example.com --backup-secret keys --dry-run").want(t, exit.OK, "TLS on -> off")
+	run(t, cluster(t, policy()),
+		"backup configure sales --backup-endpoint http://s3.example.com --backup-secret keys --dry-run").want(
+		t, exit.OK, "TLS on -> off",
+	)
 }
 
 func TestConfigure_FailsOnlyIfTheOperatorRejectsThePolicy(t *testing.T) {
@@ -227,7 +306,11 @@ func TestConfigure_FailsOnlyIfTheOperatorRejectsThePolicy(t *testing.T) {
 	} {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
-			set(t, u, []any{map[string]any{"type": v1alpha1.ConditionConfigured, "status": "False", "message": message}}, "status", "conditions")
+			set(t, u, []any{map[string]any{
+				"type":    v1alpha1.ConditionConfigured,
+				"status":  "False",
+				"message": message,
+			}}, "status", "conditions")
 		})
 		run(t, a, "backup configure one --backup-log-interval 1m").want(t, code)
 	}
@@ -239,19 +322,27 @@ func TestConfigure_NoticesThatAnOlderCRDDropsThePolicy(t *testing.T) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		unstructured.RemoveNestedField(u.Object, "spec", "backup")
 	})
-	run(t, a, "backup configure sales --backup-store s3://sql --backup-secret keys").want(t, exit.Incompatible, "upgrade")
+	run(t, a,
+		"backup configure sales --backup-store s3://sql --backup-secret keys").want(t, exit.Incompatible, "upgrade")
 }
 
 func TestPolicy_MistakesAreCaughtBeforeAnythingIsWritten(t *testing.T) {
 	t.Parallel()
-	for _, verb := range []string{"backup configure sales", "create ag new --accept-eula", "create instance new --accept-eula"} {
+	for _, verb := range []string{
+		"backup configure sales",
+		"create ag new --accept-eula",
+		"create instance new --accept-eula",
+	} {
 		a := cluster(t, nil)
 		a.Add(t, &corev1.ConfigMap{ObjectMeta: named("ca"), Data: map[string]string{"ca.crt": "text"}})
 		s3 := verb + " --backup-store s3://sql --backup-secret "
 		run(t, a, s3+"typo").want(t, exit.NotFound, "there is no Secret typo", "kubectl create secret generic typo")
 		run(t, a, s3+"keys --backup-ca-configmap ca").want(t, exit.Usage, "holds no certificate")
 		run(t, a, s3+"keys --backup-full-schedule weekly").want(t, exit.Usage, "invalid --backup-full-schedule")
-		run(t, a, verb+" --backup-store https://a.blob.core.windows.net/sql --backup-secret keys").want(t, exit.Usage, "no key AZURE_STORAGE_SAS_TOKEN")
+		run(t, a,
+			verb+
+				" --backup-store https://a.blob.core.windows.net/sql --backup-secret keys").want(t, exit.Usage,
+			"no key AZURE_STORAGE_SAS_TOKEN")
 		a.Forbid("get", "secrets")
 		run(t, a, s3+"keys --dry-run=server").want(t, exit.OK, "Secret keys is not checked")
 		unchanged(t, a)
@@ -261,12 +352,20 @@ func TestPolicy_MistakesAreCaughtBeforeAnythingIsWritten(t *testing.T) {
 func TestCreateServer_WritesThePolicyAndNamesTheNextStep(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, nil)
-	run(t, a, "create ag new --accept-eula --wait=false --backup-store s3://sql/prod --backup-secret keys --backup-exclude a:#b").want(t, exit.OK, "backup key new")
-	got, err := json.Marshal(a.Get("sqlserveravailabilitygroups", "prod", "new").Object["spec"].(map[string]any)["backup"])
-	if want := `{"excludedDatabases":["a:#b"],"store":{"s3":{"bucket":"sql","credentialsSecretRef":{"name":"keys"},"prefix":"prod"}}}`; err != nil || string(got) != want {
+	run(t, a,
+		"create ag new --accept-eula --wait=false --backup-store s3://sql/prod --backup-secret keys "+
+			"--backup-exclude a:#b").want(t, exit.OK, "backup key new")
+	got, err := json.Marshal(a.Get(
+		"sqlserveravailabilitygroups", "prod", "new",
+	).Object["spec"].(map[string]any)["backup"])
+	if want := `{"excludedDatabases":["a:#b"],"store":{"s3":{"bucket":"sql","credentialsSecretRef":{"name":"keys"},"prefix":"prod"}}}`; err != nil ||
+		string(got) != want {
 		t.Errorf("got %s, %v", got, err)
 	}
-	run(t, a, "create instance bare --accept-eula --wait=false").want(t, exit.OK, "no backups are taken", "backup configure bare")
+	run(t, a,
+		"create instance bare --accept-eula --wait=false").want(
+		t, exit.OK, "no backups are taken", "backup configure bare",
+	)
 }
 
 func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
@@ -275,8 +374,12 @@ func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
 	a := cluster(t, policy())
 	run(t, a, "backup key sales").want(t, exit.NotFound, "no recovery key in Secret sales-recovery")
 	for _, name := range []string{"sales", "deleted"} {
-		a.Add(t, &corev1.Secret{ObjectMeta: named(name + "-recovery"), Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(key)}})
-		if o := run(t, a, "backup key "+name).want(t, exit.OK, "--saved"); o.out != key+"\n" || strings.Contains(o.errOut, key) {
+		a.Add(t, &corev1.Secret{
+			ObjectMeta: named(name + "-recovery"),
+			Data:       map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(key)},
+		})
+		if o := run(t, a, "backup key "+name).want(t, exit.OK, "--saved"); o.out != key+"\n" ||
+			strings.Contains(o.errOut, key) {
 			t.Errorf("got %+v", o)
 		}
 	}
@@ -287,7 +390,8 @@ func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
 	}
 	run(t, a, "status sales -o jsonpath={.backups.recoveryKeySaved}").want(t, exit.OK, "true")
 	a.Forbid("get", "secrets")
-	if o := run(t, a, "status sales").want(t, exit.OK); strings.Contains(o.out, "recovery") || strings.Contains(o.out, "secrets") {
+	if o := run(t, a, "status sales").want(t, exit.OK); strings.Contains(o.out, "recovery") ||
+		strings.Contains(o.out, "secrets") {
 		t.Errorf("without the right to read Secrets:\n%s", o.out)
 	}
 }
@@ -313,7 +417,10 @@ func TestKey_WhosePrivateHalfWasRemovedCanBeRecordedAsSaved(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
 	run(t, a, "backup key sales --saved").want(t, exit.NotFound, "no recovery key in Secret sales-recovery")
-	a.Add(t, &corev1.Secret{ObjectMeta: named("sales-recovery"), Data: map[string][]byte{v1alpha1.RecoveryKeyPublic: []byte("age1public")}})
+	a.Add(t, &corev1.Secret{
+		ObjectMeta: named("sales-recovery"),
+		Data:       map[string][]byte{v1alpha1.RecoveryKeyPublic: []byte("age1public")},
+	})
 	run(t, a, "backup key sales").want(t, exit.NotFound, "only the public half", "--saved")
 	unchanged(t, a)
 	run(t, a, "backup key sales --saved").want(t, exit.OK, "recorded as saved")
@@ -324,7 +431,11 @@ func TestOverview_NamesFailingBackups(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
 	a.Change("sqlserverinstances", "prod", "one", func(u *unstructured.Unstructured) {
-		set(t, u, []any{map[string]any{"type": v1alpha1.ConditionBackupsHealthy, "status": "False", "reason": v1alpha1.ReasonBackupsFailing}}, "status", "conditions")
+		set(t, u, []any{map[string]any{
+			"type":   v1alpha1.ConditionBackupsHealthy,
+			"status": "False",
+			"reason": v1alpha1.ReasonBackupsFailing,
+		}}, "status", "conditions")
 	})
 	if o := run(t, a, "list").want(t, exit.OK); strings.Count(o.out, "backups failing") != 1 {
 		t.Errorf("got\n%s", o.out)
@@ -338,17 +449,30 @@ func TestList_AsksAnotherManagerIfThePrimaryIsSilent(t *testing.T) {
 	reports(t, a, "sales-0", ag.LevelLogins, nil)
 	run(t, a, "backup list sales").want(t, exit.Incompatible, "restart sales")
 	at := time.Date(2020, 12, 17, 1, 0, 0, 0, time.UTC)
-	page(t, a, "sales-0", managerapi.PathBackups, backup.Timeline{Archive: "sales-k3v9x2", Databases: []backup.DatabaseTimeline{
-		{Name: "Orders", ListedFrom: at},
-		{Name: "orders", Bytes: 3 << 30, LastFull: at, Windows: []backup.Window{{From: at, Until: at.Add(time.Hour)}, {From: at.Add(2 * time.Hour), Until: at.Add(3 * time.Hour)}}},
-	}})
-	run(t, a, "backup list sales").want(t, exit.OK, "Archive sales-k3v9x2 of prod/sales · 2 databases · 3.0GB", "HOLE", "cannot be restored", "are not listed or counted")
+	page(t, a, "sales-0", managerapi.PathBackups, backup.Timeline{
+		Archive: "sales-k3v9x2",
+		Databases: []backup.DatabaseTimeline{
+			{Name: "Orders", ListedFrom: at},
+			{
+				Name:     "orders",
+				Bytes:    3 << 30,
+				LastFull: at,
+				Windows: []backup.Window{
+					{From: at, Until: at.Add(time.Hour)},
+					{From: at.Add(2 * time.Hour), Until: at.Add(3 * time.Hour)},
+				},
+			},
+		},
+	})
+	run(t, a, "backup list sales").want(t, exit.OK, "Archive sales-k3v9x2 of prod/sales · 2 databases · 3.0GB",
+		"HOLE", "cannot be restored", "are not listed or counted")
 	run(t, a, "backup list sales --database orders -o jsonpath={.archives[0].databases[*].holes}").
 		want(t, exit.OK, `[{"from":"2020-12-17T02:00:00Z","until":"2020-12-17T03:00:00Z"}]`)
 	run(t, a, "backup list sales --database ORDERS").want(t, exit.NotFound)
 	a.Forbid("*", "pods/proxy")
 	a.Forbid("*", "pods/portforward")
-	run(t, a, "backup list sales").want(t, exit.Forbidden, "backup list --store s3://sql/prod --endpoint https://s3.example.com sales-k3v9x2")
+	run(t, a, "backup list sales").want(t, exit.Forbidden,
+		"backup list --store s3://sql/prod --endpoint https://s3.example.com sales-k3v9x2")
 }
 
 func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
@@ -361,7 +485,9 @@ func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Spec.Backup = policy()
 	g.Status.PrimaryReplica = "keyless-0"
-	g.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Reason: "CertificateDropped", Message: message}}}
+	g.Status.Backup = &v1alpha1.BackupStatus{
+		Problems: []v1alpha1.BackupProblem{{Reason: "CertificateDropped", Message: message}},
+	}
 	a.Add(t, g)
 	page(t, a, "keyless-0", managerapi.PathBackups, backup.Timeline{Archive: "keyless-k3v9x2"})
 
@@ -383,12 +509,28 @@ func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 		{access: answer("other", &refused), flags: "", says: "backups fail: 403", code: exit.Unexpected},
 		{access: answer("other", nil), flags: "", says: "accepts the new credentials", code: exit.OK},
 		{access: answer("other", nil), flags: "", says: "lifecycle rule", code: exit.OK},
-		{access: answer("other", &backup.Problem{Reason: backup.ReasonDeleteRefused, Message: "no deletes"}), flags: "", says: "no deletes", code: exit.OK},
+		{
+			access: answer("other", &backup.Problem{Reason: backup.ReasonDeleteRefused, Message: "no deletes"}),
+			flags:  "",
+			says:   "no deletes",
+			code:   exit.OK,
+		},
 		{access: nil, flags: "", says: "not checked", code: exit.OK},
 	} {
 		a := cluster(t, policy())
-		a.Add(t, &corev1.Secret{ObjectMeta: named("other"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}})
-		reports(t, a, "sales-1", ag.LevelBackups, &backup.Summary{Mode: backup.ModeManaged, Place: place("sql"), Access: c.access, Problems: []backup.Problem{refused}})
+		a.Add(t, &corev1.Secret{
+			ObjectMeta: named("other"),
+			Data: map[string][]byte{
+				backup.KeyAccessKeyID:     []byte("id"),
+				backup.KeySecretAccessKey: []byte("hush"),
+			},
+		})
+		reports(t, a, "sales-1", ag.LevelBackups, &backup.Summary{
+			Mode:     backup.ModeManaged,
+			Place:    place("sql"),
+			Access:   c.access,
+			Problems: []backup.Problem{refused},
+		})
 		run(t, a, "backup configure sales --backup-secret other "+c.flags).want(t, c.code, c.says)
 	}
 }
@@ -396,7 +538,13 @@ func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 func TestANameIsGivenAndReleased(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
-	for _, flags := range []string{"--name old", "--name=", "--keep-until 2999-01-01", "--name old --keep-until 2020-01-01", "--name A/b --keep-until 2999-01-01"} {
+	for _, flags := range []string{
+		"--name old",
+		"--name=",
+		"--keep-until 2999-01-01",
+		"--name old --keep-until 2020-01-01",
+		"--name A/b --keep-until 2999-01-01",
+	} {
 		run(t, a, "backup create sales "+flags).want(t, exit.Usage)
 	}
 	run(t, a, "backup release sales --name old --yes").want(t, exit.NotConfirmed)
@@ -406,18 +554,29 @@ func TestANameIsGivenAndReleased(t *testing.T) {
 		said := string(q.Kind) + " " + q.Backup.Name + " " + q.Backup.KeepUntil.Format(time.DateTime)
 		set(t, u, map[string]any{"id": q.ID, "result": v1alpha1.RequestDone, "message": said}, "status", "lastRequest")
 	})
-	run(t, a, "backup create sales --name old --keep-until 2999-01-01").want(t, exit.OK, "named-backup old 2999-01-01 23:59:59")
-	run(t, a, "backup create sales --name old --keep-until 9999-12-31T23:59:59-05:00 --dry-run").want(t, exit.OK, "9999-12-31T23:59:59Z")
+	run(t, a,
+		"backup create sales --name old --keep-until 2999-01-01").want(t, exit.OK,
+		"named-backup old 2999-01-01 23:59:59")
+	run(t, a,
+		"backup create sales --name old --keep-until 9999-12-31T23:59:59-05:00 --dry-run").want(t, exit.OK,
+		"9999-12-31T23:59:59Z")
 	run(t, a, "backup create sales --name old --keep-until 2999-02-30").want(t, exit.Usage, "a valid date")
 	run(t, a, "backup release sales --name old --yes --confirm=old").want(t, exit.OK, "release-backup old")
-	page(t, a, "sales-0", managerapi.PathBackups, backup.Listing{Named: []backup.Named{{Name: "old", Problem: "a file is missing"}}})
+	page(t, a, "sales-0", managerapi.PathBackups, backup.Listing{
+		Named: []backup.Named{{Name: "old", Problem: "a file is missing"}},
+	})
 	run(t, a, "backup list sales").want(t, exit.OK, "Named backup old", "a file is missing")
-	run(t, a, "create ag new --accept-eula --dry-run=client --restore-from s3://sql/prod --restore-backup old").want(t, exit.OK, "pointInTime: backup:old")
+	run(t, a,
+		"create ag new --accept-eula --dry-run=client --restore-from s3://sql/prod --restore-backup old").want(
+		t, exit.OK, "pointInTime: backup:old",
+	)
 }
 
 func TestConfigure_PlansTheRestartOfOlderPods(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, nil)
 	reports(t, a, "sales-1", ag.LevelLogins, nil)
-	run(t, a, "backup configure sales --backup-store s3://sql/prod --backup-secret keys --dry-run").want(t, exit.OK, "full backup after the restart", "sales-1", "restart sales")
+	run(t, a,
+		"backup configure sales --backup-store s3://sql/prod --backup-secret keys --dry-run").want(t, exit.OK,
+		"full backup after the restart", "sales-1", "restart sales")
 }

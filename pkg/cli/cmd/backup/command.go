@@ -23,7 +23,15 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newConfigure(f, s), newCreate(f, s), newList(f, s), newRelease(f, s), newTest(f, s), newKey(f, s), newDelete(f, s))
+	cmd.AddCommand(
+		newConfigure(f, s),
+		newCreate(f, s),
+		newList(f, s),
+		newRelease(f, s),
+		newTest(f, s),
+		newKey(f, s),
+		newDelete(f, s),
+	)
 	return cmd
 }
 
@@ -35,8 +43,8 @@ func warn(s *iostreams.IOStreams, text string) {
 	fmt.Fprintf(s.ErrOut, "%s %s\n", s.Mark(iostreams.MarkWarn), text)
 }
 
-// open opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is reported
-// before missing keys.
+// open opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is
+// reported before missing keys.
 func open(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, error) {
 	spec, err := access.Spec()
 	if err == nil && id != "" {

@@ -65,7 +65,8 @@ if it is, the command waits until all is encrypted, and otherwise it ends with t
 
 func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	if !o.policy.Given() {
-		return exit.Errorf(exit.Usage, backups.SetUp(o.Factory.Program(), o.Name), "expected at least one flag that begins with --backup- or --encrypt-")
+		return exit.Errorf(exit.Usage, backups.SetUp(o.Factory.Program(), o.Name),
+			"expected at least one flag that begins with --backup- or --encrypt-")
 	}
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -93,13 +94,16 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	}
 	warnings, err := backups.CheckReferences(ctx, o.Client, o.Factory.Program(), o.Namespace, next.Effective().Store)
 	if err == nil && spec.Encrypts() {
-		err = installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption)
+		err = installation.RequireRequestAPI(
+			ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption,
+		)
 	}
 	if err != nil {
 		return err
 	}
 	store := next.Effective().Store
-	newStore := store != nil && (was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
+	newStore := store != nil &&
+		(was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
 	p := plan(server, next, warnings, o.needsRestart(ctx, server, next))
 	o.planEncryption(ctx, p, server.Spec, spec, newStore)
 	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
@@ -117,7 +121,9 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	if !sameTDE {
 		text = fmt.Appendf(text, ", spec.encryption.databases: %q", spec.EncryptedDatabases())
 	}
-	if applied, err := o.Apply(r, p, "spec.backup: "+string(text), func() error { return o.write(ctx, spec) }); !applied {
+	if applied, err := o.Apply(r, p, "spec.backup: "+string(text), func() error {
+		return o.write(ctx, spec)
+	}); !applied {
 		return err
 	}
 	encrypts := spec.Encrypts() && (newStore || !sameTDE || was.Encrypts() != next.Encrypts())

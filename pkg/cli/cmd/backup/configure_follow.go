@@ -24,7 +24,8 @@ import (
 
 // mistakes are the failures of a store that waiting does not cure.
 var mistakes = []store.Reason{
-	store.ReasonKey, store.ReasonDenied, store.ReasonCertificate, store.ReasonNoBucket, store.ReasonRegion, store.ReasonProtocol,
+	store.ReasonKey, store.ReasonDenied, store.ReasonCertificate, store.ReasonNoBucket, store.ReasonRegion,
+	store.ReasonProtocol,
 	store.ReasonDNS, store.ReasonClock,
 }
 
@@ -34,7 +35,8 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 	policy := o.ServerSpec().Backup
 	defer t.Stop()
 	t.Done("spec.backup changed")
-	held := newStore && policy.Encrypts() // the first backups wait for the certificate, so only the access can be checked now
+	// the first backups wait for the certificate, so only the access can be checked now
+	held := newStore && policy.Encrypts()
 	err := o.awaitPolicy(ctx, t, r, newStore && !held, newSecret || held)
 	if err == nil && encrypts && o.keyWait == "" {
 		if err = backups.FollowEncryption(ctx, &o.Call, t, r, "", ""); err == nil && held {
@@ -51,9 +53,15 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 	return err
 }
 
-// awaitPolicy waits until the operator has accepted the policy and, for a new store, until the first full backups are in it. For
-// another Secret, it waits for the store's answer. For other changes, a report cannot show that the new policy applies.
-func (o *configureOptions) awaitPolicy(ctx context.Context, t *change.Trail, r *change.Result, newStore, newSecret bool) error {
+// awaitPolicy waits until the operator has accepted the policy and, for a new store, until the first full
+// backups are in it. For another Secret, it waits for the store's answer. For other changes, a report
+// cannot show that the new policy applies.
+func (o *configureOptions) awaitPolicy(
+	ctx context.Context,
+	t *change.Trail,
+	r *change.Result,
+	newStore, newSecret bool,
+) error {
 	managers, err := backups.Managers(&o.Call)
 	if err != nil {
 		return err
@@ -64,8 +72,11 @@ func (o *configureOptions) awaitPolicy(ctx context.Context, t *change.Trail, r *
 			t.Step("waiting for the operator to accept the policy")
 			return false, nil
 		}
-		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionConfigured); c != nil && c.Status == metav1.ConditionFalse && advice.RejectsBackupPolicy(c.Message) {
-			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name), "the operator cannot use the policy: %s", c.Message)
+		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionConfigured); c != nil &&
+			c.Status == metav1.ConditionFalse &&
+			advice.RejectsBackupPolicy(c.Message) {
+			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name),
+				"the operator cannot use the policy: %s", c.Message)
 		}
 		switch {
 		case (!newStore && !newSecret) || !s.Spec.Backup.Managed():
@@ -83,7 +94,13 @@ func takesNoBackups(a cluster.Answer) bool {
 }
 
 // hear judges the answer of the instance manager that takes the backups.
-func (o *configureOptions) hear(t *change.Trail, r *change.Result, s backups.Server, a cluster.Answer, newSecret bool) (bool, error) {
+func (o *configureOptions) hear(
+	t *change.Trail,
+	r *change.Result,
+	s backups.Server,
+	a cluster.Answer,
+	newSecret bool,
+) (bool, error) {
 	pod, place, summary := s.Pods[0], s.Spec.Backup.Store.Location().Digest(), a.Report.Backups
 	switch {
 	case errors.Is(a.Err, cluster.ErrManagersForbidden):
@@ -140,10 +157,16 @@ func origin(s *v1alpha1.StoreSpec) string {
 }
 
 // judgeAccess reads only the answer to the new credentials. The summary's problems can be those of the old ones.
-func (o *configureOptions) judgeAccess(t *change.Trail, r *change.Result, s *backup.Summary, origin string) (bool, error) {
+func (o *configureOptions) judgeAccess(
+	t *change.Trail,
+	r *change.Result,
+	s *backup.Summary,
+	origin string,
+) (bool, error) {
 	switch a := s.Access; {
 	case a == nil:
-		t.Warn("the new credentials are not checked, because the instance manager is older; to try them: %s", o.Command("backup create", o.Name))
+		t.Warn("the new credentials are not checked, because the instance manager is older; to try them: %s",
+			o.Command("backup create", o.Name))
 	case !a.Checked || a.Origin != origin:
 		t.Step("waiting for %s to accept the new credentials", s.Store)
 		return false, nil
@@ -172,6 +195,7 @@ func showProblem(t *change.Trail, r *change.Result, p backup.Problem) error {
 
 func warnOfVersions(t *change.Trail, s *backup.Summary) {
 	if s.Access != nil && s.Access.Versioned {
-		t.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule that expires those", s.Store)
+		t.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule "+
+			"that expires those", s.Store)
 	}
 }

@@ -20,13 +20,17 @@ import (
 func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string, restart string) *change.Plan {
 	was := server.Spec.Backup.Effective()
 	next := policy.Effective()
-	p := &change.Plan{Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()),
+		Level: change.Reversible,
+	}
 	before := settings(was)
 	defaults := settings((&v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}}}).Effective())
 	for _, l := range settings(next) {
 		switch i := slices.IndexFunc(before, func(b change.Line) bool { return b.Label == l.Label }); {
 		case i < 0 && l.Text != none:
-			p.DetailIf(slices.Contains(defaults, l) && slices.Contains([]string{"TLS", "full", "diff", "key"}, l.Label), l.Label, "%s", l.Text)
+			p.DetailIf(slices.Contains(defaults, l) && slices.Contains([]string{"TLS", "full", "diff", "key"}, l.Label),
+				l.Label, "%s", l.Text)
 		case i >= 0 && before[i].Text != l.Text:
 			p.Add(l.Label, "%s -> %s", before[i].Text, l.Text)
 		}
@@ -36,7 +40,8 @@ func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string,
 		if restart != "" {
 			when = "after the restart at the latest"
 		}
-		p.Add("effect", "every database gets a full backup %s, which needs its compressed size free on the volume", when)
+		p.Add("effect", "every database gets a full backup %s, which needs its compressed size free on the volume",
+			when)
 	}
 	for _, risk := range risks(was, next) {
 		p.Add("risk", "%s", risk)
@@ -50,13 +55,19 @@ func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string,
 }
 
 // planEncryption adds the changes of the encryption to a plan, and what waits for the recovery key.
-func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, was, next *v1alpha1.ServerSpec, newStore bool) {
+func (o *configureOptions) planEncryption(
+	ctx context.Context,
+	p *change.Plan,
+	was, next *v1alpha1.ServerSpec,
+	newStore bool,
+) {
 	risk := func(text string) {
 		p.Add("risk", "%s", text)
 		p.Raise(change.Outage)
 	}
 	if !was.Backup.Encrypts() && next.Backup.Encrypts() {
-		p.Add("encrypt", "all new backups, beginning with a full backup of each database; existing backups stay as they are")
+		p.Add("encrypt",
+			"all new backups, beginning with a full backup of each database; existing backups stay as they are")
 	} else if was.Backup.Encrypts() && !next.Backup.Encrypts() {
 		risk("new backups are not encrypted, except by TDE; keep the recovery key, because the existing ones need it")
 	}
@@ -65,7 +76,8 @@ func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, w
 		risk("removing a name decrypts nothing; TDE rewrites every page of a database once, and also encrypts tempdb")
 	}
 	if was.EncryptionSecret() != next.EncryptionSecret() {
-		p.Add("note", "spec.encryption.certificateSecretRef is removed; keep Secret %s for the existing backups", was.EncryptionSecret())
+		p.Add("note", "spec.encryption.certificateSecretRef is removed; keep Secret %s for the existing backups",
+			was.EncryptionSecret())
 	}
 	text, known := backups.KeyWait(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
 	if known {
@@ -79,17 +91,24 @@ func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, w
 }
 
 // needsRestart names the pods that are known to be too old for the policy, or returns "".
-func (o *configureOptions) needsRestart(ctx context.Context, server backups.Server, policy *v1alpha1.BackupSpec) string {
+func (o *configureOptions) needsRestart(
+	ctx context.Context,
+	server backups.Server,
+	policy *v1alpha1.BackupSpec,
+) string {
 	managers, err := backups.Managers(&o.Call)
 	if err != nil || policy.Effective().Mode == v1alpha1.BackupExternal {
 		return ""
 	}
 	answers := cluster.AskManagers(ctx, managers, o.Namespace, server.Pods)
-	older := slices.DeleteFunc(slices.Clone(server.Pods), func(pod string) bool { return !takesNoBackups(answers[pod]) })
+	older := slices.DeleteFunc(slices.Clone(server.Pods), func(pod string) bool {
+		return !takesNoBackups(answers[pod])
+	})
 	if len(older) == 0 {
 		return ""
 	}
-	return "none restarts by itself, but the older instance manager of " + humanize.Names(older) + " takes no backups until you run: " + o.Command("restart", o.Name)
+	return "none restarts by itself, but the older instance manager of " + humanize.Names(older) +
+		" takes no backups until you run: " + o.Command("restart", o.Name)
 }
 
 const none = "none"
@@ -140,7 +159,8 @@ func risks(was, next v1alpha1.BackupSpec) []string {
 	switch {
 	case was.Mode == next.Mode:
 	case next.Mode == v1alpha1.BackupDiscardLog:
-		add("the transaction log is discarded: no later time can be restored, also not with the backups of other software")
+		add("the transaction log is discarded: no later time can be restored, also not with the backups of " +
+			"other software")
 	case next.Mode == v1alpha1.BackupExternal:
 		add("other software must back up the transaction logs from now on, or they grow until the volume is full")
 	}
@@ -148,13 +168,18 @@ func risks(was, next v1alpha1.BackupSpec) []string {
 		return out
 	}
 	if old := backups.Describe(was.Store); old != backups.Describe(next.Store) {
-		add("the existing backups stay in %s, and are no longer deleted; times until now can be restored only from there", old)
+		add("the existing backups stay in %s, and are no longer deleted; "+
+			"times until now can be restored only from there", old)
 	} else if next.RetentionDays < was.RetentionDays {
-		add("backups that only a restore to more than %s ago needs are deleted permanently", humanize.Count(int(next.RetentionDays), "day"))
+		add("backups that only a restore to more than %s ago needs are deleted permanently",
+			humanize.Count(int(next.RetentionDays), "day"))
 	}
-	added := slices.DeleteFunc(slices.Clone(next.ExcludedDatabases), func(name string) bool { return slices.Contains(was.ExcludedDatabases, name) })
+	added := slices.DeleteFunc(slices.Clone(next.ExcludedDatabases), func(name string) bool {
+		return slices.Contains(was.ExcludedDatabases, name)
+	})
 	if next.Store != nil && len(added) > 0 {
-		add("no more backups of %s; in the FULL recovery model, the transaction log then grows until the volume is full", strings.Join(added, ", "))
+		add("no more backups of %s; in the FULL recovery model, the transaction log then grows until the "+
+			"volume is full", strings.Join(added, ", "))
 	}
 	if next.Store != nil && was.RecoveryPublicKey != next.RecoveryPublicKey {
 		add("keep the present recovery key: the existing backups need it")

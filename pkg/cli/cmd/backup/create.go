@@ -32,7 +32,11 @@ type createOptions struct {
 }
 
 func newCreate(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup create"}, kind: v1alpha1.RequestBackup, noun: "backup"}
+	o := &createOptions{
+		Call: change.Call{Factory: f, Streams: s, Verb: "backup create"},
+		kind: v1alpha1.RequestBackup,
+		noun: "backup",
+	}
 	cmd := &cobra.Command{
 		Use:   "create NAME",
 		Short: "Take a full backup now, and wait until it is in the store",
@@ -61,8 +65,10 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	}
 	o.AddTo(cmd, 0)
 	cmd.Flags().StringVar(&o.database, "database", "", "Database to back up; by default all of them")
-	cmd.Flags().StringVar(&o.named.Name, "name", "", "Name by which the backup is listed and restored; needs --keep-until")
-	cmd.Flags().StringVar(&o.keepUntil, "keep-until", "", "Last day on which the named backup is kept, such as 2030-06-30 in your terminal's zone, or a time in RFC 3339")
+	cmd.Flags().StringVar(&o.named.Name, "name", "",
+		"Name by which the backup is listed and restored; needs --keep-until")
+	cmd.Flags().StringVar(&o.keepUntil, "keep-until", "",
+		"Last day on which the named backup is kept, such as 2030-06-30 in your terminal's zone, or a time in RFC 3339")
 	arguments.Once(cmd.Flags(), "database", "name", "keep-until")
 	complete.Flag(cmd, "name")
 	complete.Flag(cmd, "keep-until")
@@ -88,7 +94,8 @@ func (o *createOptions) readName() error {
 		if err != nil {
 			rule = "a valid date in the form YYYY-MM-DD"
 		}
-		return exit.Errorf(exit.Usage, "for example: --keep-until "+now.AddDate(0, 3, 0).Format(time.DateOnly), "--keep-until must be %s, got %q", rule, o.keepUntil)
+		return exit.Errorf(exit.Usage, "for example: --keep-until "+now.AddDate(0, 3, 0).Format(time.DateOnly),
+			"--keep-until must be %s, got %q", rule, o.keepUntil)
 	}
 	if last := time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC); until.At.After(last) {
 		until.At = last // RFC 3339 has no later year
@@ -108,7 +115,10 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	q, err := o.Attach(func(p *v1alpha1.Request) bool {
-		return p.Kind == o.kind && p.Target == o.database && p.Backup.Name == o.named.Name && p.Backup.KeepUntil.Equal(&o.named.KeepUntil)
+		return p.Kind == o.kind &&
+			p.Target == o.database &&
+			p.Backup.Name == o.named.Name &&
+			p.Backup.KeepUntil.Equal(&o.named.KeepUntil)
 	})
 	switch {
 	case err != nil:
@@ -149,7 +159,9 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 		p.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
 		p.Level = change.Loss
 		p.Word = o.named.Name
-		p.Add("effect", "it can no longer be restored by its name, and its files are deleted once they are older than the retention")
+		p.Add("effect",
+			"it can no longer be restored by its name, and its files are deleted once they are older "+
+				"than the retention")
 	} else {
 		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.what())
 	}

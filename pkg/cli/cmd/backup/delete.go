@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// quietTime is how long an archive must be unchanged to count as unused. A server with log backups writes at least once an
-// hour, and one without them takes a differential backup each day unless its schedule is changed.
+// quietTime is how long an archive must be unchanged to count as unused. A server with log backups writes at least once
+// an hour, and one without them takes a differential backup each day unless its schedule is changed.
 const quietTime = 25 * time.Hour
 
 type deleteOptions struct {
@@ -66,7 +66,8 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 	fl.StringVar(&o.confirm, "confirm", "", "Name of the archive, instead of typing it")
 	fl.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
 	fl.BoolVar(&o.dry, "dry-run", false, "Show what would be deleted; change nothing")
-	fl.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false, "Delete an archive that has changed in the last 25 hours; you must know that its server is gone")
+	fl.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false,
+		"Delete an archive that has changed in the last 25 hours; you must know that its server is gone")
 	return cmd
 }
 
@@ -127,7 +128,12 @@ func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, e
 }
 
 // plan refuses an archive that is in use, as far as the cluster and the store can tell.
-func (o *deleteOptions) plan(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info, found contents) (*change.Plan, error) {
+func (o *deleteOptions) plan(
+	ctx context.Context,
+	spec *v1alpha1.StoreSpec,
+	info archive.Info,
+	found contents,
+) (*change.Plan, error) {
 	inCluster, err := o.checkCluster(ctx, spec, info)
 	if err != nil {
 		return nil, err
@@ -135,13 +141,19 @@ func (o *deleteOptions) plan(ctx context.Context, spec *v1alpha1.StoreSpec, info
 	age := o.Factory.Clock().Since(found.newest)
 	if age < quietTime && !o.ignoreRecent {
 		return nil, exit.Errorf(exit.Refused, "if you know that its server is gone, add --ignore-recent-writes",
-			"cannot delete archive %s: it was written to %s ago, so a server may still use it", o.Name, humanize.Age(age))
+			"cannot delete archive %s: it was written to %s ago, so a server may still use it",
+			o.Name, humanize.Age(age))
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)), Level: change.Copy, Word: o.Name}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
+		Level: change.Copy,
+		Word:  o.Name,
+	}
 	if info.Name != "" {
 		p.Add("server", "%s", backups.Printable(info.Namespace+"/"+info.Name))
 	}
-	p.Add("content", "%s, %s; last written to %s ago", humanize.Count(found.objects, "object"), humanize.Size(found.bytes), humanize.Age(age))
+	p.Add("content", "%s, %s; last written to %s ago",
+		humanize.Count(found.objects, "object"), humanize.Size(found.bytes), humanize.Age(age))
 	p.Add("cluster", "%s", inCluster)
 	p.Add("effect", "none of its databases can be restored any more, to any time")
 	p.Add("undo", "none, unless the store keeps versions of deleted objects")
@@ -152,12 +164,14 @@ func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *count
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.quiet)
 	defer progress.Stop()
 	s.report = func(deleted int64) {
-		progress.Step("deleting %s (%d%% done)", humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
+		progress.Step("deleting %s (%d%% done)",
+			humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
 	}
 	objects, bytes, err := a.Delete(ctx)
 	switch {
 	case errors.Is(err, context.Canceled):
-		return exit.Errorf(exit.Interrupted, "run the command again to delete the rest", "interrupted after %d of %d objects", objects, found.objects)
+		return exit.Errorf(exit.Interrupted, "run the command again to delete the rest",
+			"interrupted after %d of %d objects", objects, found.objects)
 	case err != nil:
 		progress.Warn("%d of %d objects are deleted; run the command again to delete the rest", objects, found.objects)
 		return err
@@ -165,7 +179,8 @@ func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *count
 	progress.Done("archive %s deleted: %s, %s", o.Name, humanize.Count(objects, "object"), humanize.Size(bytes))
 	left, err := survey(ctx, s, a)
 	if left.objects > 0 {
-		progress.Warn("left in its folder, because they are new or are no backups: %s", humanize.Count(left.objects, "object"))
+		progress.Warn("left in its folder, because they are new or are no backups: %s",
+			humanize.Count(left.objects, "object"))
 	}
 	return err
 }

@@ -21,8 +21,8 @@ import (
 // clusterTimeout limits the search for the server that writes to an archive.
 const clusterTimeout = 10 * time.Second
 
-// checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns what it has found, or
-// why it could not look.
+// checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns what it has
+// found, or why it could not look.
 func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
@@ -40,8 +40,11 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 		name := s.GetNamespace() + "/" + s.GetName()
 		switch {
 		case s.Status.Archive == o.Name && s.Spec.Backup.Managed() && folder(s.Spec.Backup.Store) == folder(spec):
-			stop := o.Factory.Program().In(s.GetNamespace()).Command("backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal))
-			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop, "cannot delete archive %s: %s writes to it", o.Name, name)
+			stop := o.Factory.Program().In(s.GetNamespace()).Command(
+				"backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
+			)
+			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop,
+				"cannot delete archive %s: %s writes to it", o.Name, name)
 		case s.Status.Archive == o.Name || slices.Contains(s.Status.EarlierArchives, o.Name):
 			found = name + " still exists, and has written to an archive of this name"
 		}

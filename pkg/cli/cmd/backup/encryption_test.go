@@ -41,7 +41,13 @@ func says(t *testing.T, u *unstructured.Unstructured, certificate, reason string
 	}
 	status := map[bool]string{true: "True", false: "False"}[reason == v1alpha1.ReasonAsExpected]
 	set(t, u, certificate, "status", "encryption", "certificate")
-	set(t, u, []any{map[string]any{"type": "Encrypted", "status": status, "reason": reason, "message": reason + " with " + certificate, "observedGeneration": int64(99)}}, "status", "conditions")
+	set(t, u, []any{map[string]any{
+		"type":               "Encrypted",
+		"status":             status,
+		"reason":             reason,
+		"message":            reason + " with " + certificate,
+		"observedGeneration": int64(99),
+	}}, "status", "conditions")
 }
 
 func (o outcome) lacks(t *testing.T, text string) {
@@ -55,7 +61,9 @@ func (o outcome) endsWithTheKey(t *testing.T, name string) {
 	t.Helper()
 	lines := strings.Split(strings.TrimSpace(o.errOut), "\n")
 	last := strings.Join(lines[max(len(lines)-2, 0):], "\n")
-	if first, second, _ := strings.Cut(last, "\n"); !strings.Contains(first, "backup key "+name) || !strings.HasSuffix(first, "> "+name+"-recovery.key") || !strings.Contains(second, "--saved") {
+	if first, second, _ := strings.Cut(last, "\n"); !strings.Contains(first, "backup key "+name) ||
+		!strings.HasSuffix(first, "> "+name+"-recovery.key") ||
+		!strings.Contains(second, "--saved") {
 		t.Errorf("it does not end with the two commands:\n%s", o.errOut)
 	}
 }
@@ -64,7 +72,11 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, nil)
 	reports(t, a, "one-0", ag.LevelKeys, &backup.Summary{
-		Mode: backup.ModeManaged, Place: policy().Store.Location().Digest(), Known: true, Waiting: 3, Access: &backup.Access{Checked: true, Origin: "Secret keys"},
+		Mode:    backup.ModeManaged,
+		Place:   policy().Store.Location().Digest(),
+		Known:   true,
+		Waiting: 3,
+		Access:  &backup.Access{Checked: true, Origin: "Secret keys"},
 	})
 	const line = "backup configure one --encrypt-backups --timeout 10s" + toStore
 	if o := run(t, a, line); o.code == exit.OK {
@@ -77,7 +89,10 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 	run(t, a, line+" --yes").want(t, exit.OK, noBackups, "accepts the new credentials").endsWithTheKey(t, "one")
 
 	a = cluster(t, policy())
-	o := run(t, a, "backup configure sales --encrypt-backups --encrypt-databases b,a* --yes --timeout 10s").want(t, exit.OK, "none -> a*, b", "encryption begins only when")
+	o := run(t, a,
+		"backup configure sales --encrypt-backups --encrypt-databases b,a* --yes --timeout 10s").want(
+		t, exit.OK, "none -> a*, b", "encryption begins only when",
+	)
 	o.endsWithTheKey(t, "sales")
 	o.lacks(t, noBackups)
 	spec := fmt.Sprint(a.Get("sqlserveravailabilitygroups", "prod", "sales").Object["spec"])
@@ -86,8 +101,12 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 	}
 	run(t, a, "backup configure sales --encrypt-backups").want(t, exit.OK, "already has")
 	run(t, a, "backup configure sales --backup-mode External").want(t, exit.Usage, "TDE needs a backup store")
-	run(t, a, "backup configure sales --encrypt-backups=false --encrypt-databases= --yes").want(t, exit.OK, "new backups are not encrypted", "decrypts nothing").lacks(t, "--saved")
-	if spec := fmt.Sprint(a.Get("sqlserveravailabilitygroups", "prod", "sales").Object["spec"]); strings.Contains(spec, "encryption") {
+	run(t, a, "backup configure sales --encrypt-backups=false --encrypt-databases= --yes").
+		want(t, exit.OK, "new backups are not encrypted", "decrypts nothing").
+		lacks(t, "--saved")
+	if spec := fmt.Sprint(a.Get(
+		"sqlserveravailabilitygroups", "prod", "sales",
+	).Object["spec"]); strings.Contains(spec, "encryption") {
 		t.Errorf("the spec is %s", spec)
 	}
 }
@@ -105,39 +124,58 @@ func TestEncryption_ConfigureFollowsTheCondition(t *testing.T) {
 		a := cluster(t, policy())
 		keySaved(t, a, "one")
 		a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "AA", reason) })
-		run(t, a, "backup configure one --encrypt-backups --timeout 10s").want(t, c.code, c.text).lacks(t, "recovery key")
+		run(t, a, "backup configure one --encrypt-backups --timeout 10s").
+			want(t, c.code, c.text).
+			lacks(t, "recovery key")
 	}
 
 	// A user who may not read the Secret hears it from the operator.
 	a := cluster(t, policy())
 	a.Forbid("get", "secrets")
 	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "", v1alpha1.ReasonRecoveryKeyNotSaved) })
-	run(t, a, "backup configure one --encrypt-backups --timeout 10s").want(t, exit.Refused, "blocked: RecoveryKeyNotSaved")
+	run(t, a,
+		"backup configure one --encrypt-backups --timeout 10s").want(t, exit.Refused, "blocked: RecoveryKeyNotSaved")
 
 	// With a new store, it also waits for the first backups.
 	a = cluster(t, nil)
 	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "AA", v1alpha1.ReasonAsExpected) })
 	reports(t, a, "one-0", ag.LevelKeys, &backup.Summary{
-		Mode: backup.ModeManaged, Place: policy().Store.Location().Digest(), Known: true, Databases: 3, Access: &backup.Access{Checked: true, Origin: "Secret keys"},
+		Mode:      backup.ModeManaged,
+		Place:     policy().Store.Location().Digest(),
+		Known:     true,
+		Databases: 3,
+		Access:    &backup.Access{Checked: true, Origin: "Secret keys"},
 	})
-	run(t, a, "backup configure one --encrypt-backups --timeout 10s"+toStore+ownKey).want(t, exit.OK, "AsExpected with AA", "3 databases backed up")
+	run(t, a,
+		"backup configure one --encrypt-backups --timeout 10s"+toStore+
+			ownKey).want(t, exit.OK, "AsExpected with AA", "3 databases backed up")
 }
 
 func TestEncryption_Create(t *testing.T) {
 	t.Parallel()
 	const line = " --accept-eula --wait=false" + toStore
 	a := cluster(t, policy())
-	a.Change("sqlserverinstances", "prod", "one", func(u *unstructured.Unstructured) { set(t, u, "Web", "spec", "edition") })
-	run(t, a, "backup configure one --encrypt-backups").want(t, exit.Usage, "the edition Web cannot encrypt", "--edition Standard")
-	run(t, a, "create instance x --edition express --encrypt-databases *"+line).want(t, exit.Usage, "the edition Express cannot encrypt")
-	run(t, a, "create instance x --edition AAAAA-BBBBB"+line).want(t, exit.Usage, "use one of Developer").lacks(t, "AAAAA")
-	run(t, a, "create ag x --accept-eula --encrypt-backups").want(t, exit.Usage, "--encrypt-backups needs a backup store")
+	a.Change("sqlserverinstances", "prod", "one", func(u *unstructured.Unstructured) {
+		set(t, u, "Web", "spec", "edition")
+	})
+	run(t, a, "backup configure one --encrypt-backups").want(t, exit.Usage, "the edition Web cannot encrypt",
+		"--edition Standard")
+	run(t, a,
+		"create instance x --edition express --encrypt-databases *"+
+			line).want(t, exit.Usage, "the edition Express cannot encrypt")
+	run(t, a, "create instance x --edition AAAAA-BBBBB"+line).
+		want(t, exit.Usage, "use one of Developer").
+		lacks(t, "AAAAA")
+	run(t, a,
+		"create ag x --accept-eula --encrypt-backups").want(t, exit.Usage, "--encrypt-backups needs a backup store")
 	run(t, a, "create ag x --accept-eula --encrypt-databases a").want(t, exit.Usage, "TDE needs a backup store")
 	run(t, nil, "create instance x --edition standard --encrypt-backups --encrypt-databases * --dry-run=client"+line).
 		want(t, exit.OK, noBackups, "edition: Standard", "encryption: true", "databases: - '*'")
 	unchanged(t, a)
 	run(t, a, "create ag first --encrypt-backups -q"+line).want(t, exit.OK, noBackups).endsWithTheKey(t, "first")
-	run(t, a, "create ag second --encrypt-databases a"+line).want(t, exit.OK, "encryption begins only when").endsWithTheKey(t, "second")
+	run(t, a, "create ag second --encrypt-databases a"+line).
+		want(t, exit.OK, "encryption begins only when").
+		endsWithTheKey(t, "second")
 	run(t, a, "create ag third --encrypt-backups"+line+ownKey).want(t, exit.OK).lacks(t, "recovery key")
 	keySaved(t, a, "fourth")
 	run(t, a, "create instance fourth --encrypt-backups"+line).want(t, exit.OK).lacks(t, "recovery key")
@@ -169,31 +207,140 @@ func TestEncryption_Rotate(t *testing.T) {
 		code          exit.Code
 		text          string
 	}{
-		"done":           {before: well, after: state("BB", v1alpha1.ReasonAsExpected), flags: "", code: exit.OK, text: "AsExpected with BB"},
-		"as JSON":        {before: well, after: state("BB", v1alpha1.ReasonAsExpected), flags: "-o json", code: exit.OK, text: `"result": "Done"`},
-		"begun before":   {before: state("AA", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), after: well, flags: "--timeout 1s", code: exit.Timeout, text: "Encrypting with AA"},
-		"no waiting":     {before: well, after: well, flags: "--wait=false", code: exit.OK, text: "continues in the background"},
-		"not taken up":   {before: well, after: well, flags: "--timeout 1s", code: exit.Timeout, text: "waiting for the operator"},
-		"in progress":    {before: well, after: state("BB", v1alpha1.ReasonEncrypting), flags: "--timeout 1s", code: exit.Timeout, text: "Encrypting with BB"},
-		"an older block": {before: state("AA", v1alpha1.ReasonEncryptionBlocked), after: state("AA", v1alpha1.ReasonEncryptionBlocked), flags: "--timeout 1s", code: exit.Timeout, text: "last step: EncryptionBlocked"},
-		"blocked":        {before: well, after: state("AA", v1alpha1.ReasonEncryptionBlocked), flags: "", code: exit.Refused, text: "blocked: EncryptionBlocked with AA"},
-		"done beside":    {before: usesOld, after: usesNew, flags: "", code: exit.OK, text: "uses the certificate 0xBB"},
-		"runs beside":    {before: usesOld, after: usesBoth, flags: "--timeout 1s", code: exit.Timeout, text: "with BB"},
-		"waits beside":   {before: usesOld, after: usesOld, flags: "--timeout 1s", code: exit.Timeout, text: "with AA"},
-		"dry run":        {before: well, after: nil, flags: "--dry-run", code: exit.OK, text: "0xAA is kept, because older backups need it"},
-		"none yet":       {before: state("", v1alpha1.ReasonEncrypting), after: nil, flags: "", code: exit.Refused, text: "none is in use yet"},
-		"key not saved":  {before: state("AA", v1alpha1.ReasonRecoveryKeyNotSaved), after: nil, flags: "", code: exit.Refused, text: "--saved"},
-		"not twice":      {before: state("BB", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), after: nil, flags: "", code: exit.Refused, text: "0xBB is still being applied"},
-		"paused":         {before: state("AA", v1alpha1.ReasonAsExpected, v1alpha1.AnnotationPaused, "true"), after: nil, flags: "", code: exit.Refused, text: "resume it first"},
-		"old operator":   {before: state("", ""), after: nil, flags: "", code: exit.Incompatible, text: "older and encrypts nothing"},
-		"not declared":   {before: func(u *unstructured.Unstructured) { set(t, u, false, "spec", "backup", "encryption") }, after: nil, flags: "", code: exit.Refused, text: "--encrypt-backups"},
+		"done": {
+			before: well,
+			after:  state("BB", v1alpha1.ReasonAsExpected),
+			flags:  "",
+			code:   exit.OK,
+			text:   "AsExpected with BB",
+		},
+		"as JSON": {
+			before: well,
+			after:  state("BB", v1alpha1.ReasonAsExpected),
+			flags:  "-o json",
+			code:   exit.OK,
+			text:   `"result": "Done"`,
+		},
+		"begun before": {
+			before: state("AA", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"),
+			after:  well,
+			flags:  "--timeout 1s",
+			code:   exit.Timeout,
+			text:   "Encrypting with AA",
+		},
+		"no waiting": {
+			before: well,
+			after:  well,
+			flags:  "--wait=false",
+			code:   exit.OK,
+			text:   "continues in the background",
+		},
+		"not taken up": {
+			before: well,
+			after:  well,
+			flags:  "--timeout 1s",
+			code:   exit.Timeout,
+			text:   "waiting for the operator",
+		},
+		"in progress": {
+			before: well,
+			after:  state("BB", v1alpha1.ReasonEncrypting),
+			flags:  "--timeout 1s",
+			code:   exit.Timeout,
+			text:   "Encrypting with BB",
+		},
+		"an older block": {
+			before: state("AA", v1alpha1.ReasonEncryptionBlocked),
+			after:  state("AA", v1alpha1.ReasonEncryptionBlocked),
+			flags:  "--timeout 1s",
+			code:   exit.Timeout,
+			text:   "last step: EncryptionBlocked",
+		},
+		"blocked": {
+			before: well,
+			after:  state("AA", v1alpha1.ReasonEncryptionBlocked),
+			flags:  "",
+			code:   exit.Refused,
+			text:   "blocked: EncryptionBlocked with AA",
+		},
+		"done beside": {
+			before: usesOld,
+			after:  usesNew,
+			flags:  "",
+			code:   exit.OK,
+			text:   "uses the certificate 0xBB",
+		},
+		"runs beside": {
+			before: usesOld,
+			after:  usesBoth,
+			flags:  "--timeout 1s",
+			code:   exit.Timeout,
+			text:   "with BB",
+		},
+		"waits beside": {before: usesOld, after: usesOld, flags: "--timeout 1s", code: exit.Timeout, text: "with AA"},
+		"dry run": {
+			before: well,
+			after:  nil,
+			flags:  "--dry-run",
+			code:   exit.OK,
+			text:   "0xAA is kept, because older backups need it",
+		},
+		"none yet": {
+			before: state("", v1alpha1.ReasonEncrypting),
+			after:  nil,
+			flags:  "",
+			code:   exit.Refused,
+			text:   "none is in use yet",
+		},
+		"key not saved": {
+			before: state("AA", v1alpha1.ReasonRecoveryKeyNotSaved),
+			after:  nil,
+			flags:  "",
+			code:   exit.Refused,
+			text:   "--saved",
+		},
+		"not twice": {
+			before: state("BB", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"),
+			after:  nil,
+			flags:  "",
+			code:   exit.Refused,
+			text:   "0xBB is still being applied",
+		},
+		"paused": {
+			before: state("AA", v1alpha1.ReasonAsExpected, v1alpha1.AnnotationPaused, "true"),
+			after:  nil,
+			flags:  "",
+			code:   exit.Refused,
+			text:   "resume it first",
+		},
+		"old operator": {
+			before: state("", ""),
+			after:  nil,
+			flags:  "",
+			code:   exit.Incompatible,
+			text:   "older and encrypts nothing",
+		},
+		"not declared": {
+			before: func(u *unstructured.Unstructured) { set(t, u, false, "spec", "backup", "encryption") },
+			after:  nil,
+			flags:  "",
+			code:   exit.Refused,
+			text:   "--encrypt-backups",
+		},
 		"own certificate": {
 			before: func(u *unstructured.Unstructured) {
 				set(t, u, "mine", "spec", "encryption", "certificateSecretRef", "name")
-			}, after: nil, flags: "", code: exit.Refused, text: "into Secret mine",
+			},
+			after: nil,
+			flags: "",
+			code:  exit.Refused,
+			text:  "into Secret mine",
 		},
 	} {
-		for server, resource := range map[string]string{"sales": "sqlserveravailabilitygroups", "one": "sqlserverinstances"} {
+		for server, resource := range map[string]string{
+			"sales": "sqlserveravailabilitygroups",
+			"one":   "sqlserverinstances",
+		} {
 			if c.code == exit.Timeout && server == "one" {
 				continue
 			}

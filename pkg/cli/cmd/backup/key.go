@@ -46,7 +46,8 @@ Only the key goes to standard output. It can still be printed after the group or
 			return o.run(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVar(&o.saved, "saved", false, "Record that the key is stored outside the cluster, and do not print it")
+	cmd.Flags().BoolVar(&o.saved, "saved", false,
+		"Record that the key is stored outside the cluster, and do not print it")
 	return cmd
 }
 
@@ -67,7 +68,8 @@ func (o *keyOptions) run(ctx context.Context) error {
 	case o.saved && (len(key) > 0 || public):
 		return o.record(ctx, secret)
 	case len(key) == 0 && public:
-		return exit.Errorf(exit.NotFound, "use your copy of the key. To record that you have one: "+o.Command("backup key", o.Name, "--saved"),
+		return exit.Errorf(exit.NotFound,
+			"use your copy of the key. To record that you have one: "+o.Command("backup key", o.Name, "--saved"),
 			"Secret %s holds only the public half of the recovery key", name)
 	case len(key) == 0 && missing != nil:
 		return missing
@@ -78,7 +80,8 @@ func (o *keyOptions) run(ctx context.Context) error {
 		return fmt.Errorf("write the key: %w", err)
 	}
 	if missing == nil && o.ownKey() {
-		warn(o.Streams, "this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
+		warn(o.Streams,
+			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		warn(o.Streams, "store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
@@ -106,10 +109,17 @@ func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
-		err := o.Client.Patch(ctx, secret, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), client.FieldOwner(change.FieldOwner))
+		err := o.Client.Patch(
+			ctx,
+			secret,
+			client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}),
+			client.FieldOwner(change.FieldOwner),
+		)
 		if err != nil {
-			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true", secret.Name, o.Namespace, v1alpha1.AnnotationRecoveryKeySaved)
-			return exit.With(exit.Of(err), "an administrator can run: "+annotate, fmt.Errorf("cannot annotate Secret %s: %w", secret.Name, err))
+			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true",
+				secret.Name, o.Namespace, v1alpha1.AnnotationRecoveryKeySaved)
+			return exit.With(exit.Of(err), "an administrator can run: "+annotate,
+				fmt.Errorf("cannot annotate Secret %s: %w", secret.Name, err))
 		}
 	}
 	done(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")

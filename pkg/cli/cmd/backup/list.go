@@ -64,7 +64,8 @@ folder with the backups of one group or instance.
 	}
 	o.Output.AddTo(cmd)
 	o.access.AddTo(cmd)
-	cmd.Flags().StringVar(&o.database, "database", "", "Show only the database with exactly this name, and all of its history")
+	cmd.Flags().StringVar(&o.database, "database", "",
+		"Show only the database with exactly this name, and all of its history")
 	arguments.Once(cmd.Flags(), "database")
 	return cmd
 }
@@ -84,7 +85,8 @@ func (o *listOptions) run(ctx context.Context) error {
 		return err
 	}
 	if o.database != "" && !l.hasDatabases() && l.unread() == 0 {
-		return exit.Errorf(exit.NotFound, "leave out --database to see the names", "%s has no backups of a database %s", l.Store, backups.Printable(o.database))
+		return exit.Errorf(exit.NotFound, "leave out --database to see the names",
+			"%s has no backups of a database %s", l.Store, backups.Printable(o.database))
 	}
 	if err := o.print(l); err != nil {
 		return err
@@ -123,7 +125,12 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 	s := backups.Of(&o.Call)
 	l := newListing(backups.Describe(s.Spec.Backup.Store))
 	l.Archives = append(l.Archives, listedArchive{
-		Archive: t.Archive, Namespace: o.Namespace, Name: o.Name, Unusable: []string{}, Databases: databasesOf(t.Timeline, o.database), Named: namedOf(t, o.database),
+		Archive:   t.Archive,
+		Namespace: o.Namespace,
+		Name:      o.Name,
+		Unusable:  []string{},
+		Databases: databasesOf(t.Timeline, o.database),
+		Named:     namedOf(t, o.database),
 	})
 	for i, d := range l.Archives[0].Databases {
 		l.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&s.Tests, d.Name)
@@ -135,7 +142,8 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 	}
 	l.EarlierArchives = append(l.EarlierArchives, s.Status.EarlierArchives...)
 	if len(l.EarlierArchives) > 0 {
-		progress.Warn("earlier times are in other archives; to list the newest: %s", backups.ListCommand(o.Factory.Program(), s.Spec.Backup.Store, l.EarlierArchives[0]))
+		progress.Warn("earlier times are in other archives; to list the newest: %s",
+			backups.ListCommand(o.Factory.Program(), s.Spec.Backup.Store, l.EarlierArchives[0]))
 	}
 	return l, nil
 }
@@ -155,7 +163,9 @@ func (o *listOptions) ofStore(ctx context.Context, progress *ui.Progress) (listi
 			return l, backups.Explain(err)
 		}
 		if len(all) == 0 {
-			return l, exit.Errorf(exit.NotFound, "the URL must end with the prefix of spec.backup.store, without the archive", "there is no archive in %s", l.Store)
+			return l, exit.Errorf(exit.NotFound,
+				"the URL must end with the prefix of spec.backup.store, without the archive",
+				"there is no archive in %s", l.Store)
 		}
 		ids = nil
 		for _, a := range all {
@@ -204,5 +214,6 @@ func refuseServerName(ctx context.Context, s store.Store, name string) error {
 	if len(found) == 0 {
 		return err
 	}
-	return exit.Errorf(exit.NotFound, "name one of its archives: "+strings.Join(found, ", "), "%s is the name of a server, not of an archive", name)
+	return exit.Errorf(exit.NotFound, "name one of its archives: "+strings.Join(found, ", "),
+		"%s is the name of a server, not of an archive", name)
 }

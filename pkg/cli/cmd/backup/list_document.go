@@ -60,7 +60,13 @@ type span struct {
 }
 
 func newListing(store string) listing {
-	return listing{APIVersion: cmdline.APIVersion, Kind: "BackupList", Store: store, Archives: []listedArchive{}, EarlierArchives: []string{}}
+	return listing{
+		APIVersion:      cmdline.APIVersion,
+		Kind:            "BackupList",
+		Store:           store,
+		Archives:        []listedArchive{},
+		EarlierArchives: []string{},
+	}
 }
 
 // databasesOf returns the databases of a timeline, or only those with exactly this name if it is not empty.
@@ -71,10 +77,20 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 			continue
 		}
 		out = append(out, listedDatabase{
-			Name: d.Name, Family: d.Family, Replica: d.Replica, Bytes: d.Bytes, RawBytes: d.RawBytes, all: d.Windows, lastLog: d.LastLog,
-			Windows: spans(d.Windows, false), Abandoned: spans(d.Windows, true), Holes: spans(backups.Holes(d.Windows, d.LastLog), false),
-			LastFull: humanize.Instant(d.LastFull), LastDifferential: humanize.Instant(d.LastDifferential), LastLog: humanize.Instant(d.LastLog),
-			ListedFrom: humanize.Instant(d.ListedFrom),
+			Name:             d.Name,
+			Family:           d.Family,
+			Replica:          d.Replica,
+			Bytes:            d.Bytes,
+			RawBytes:         d.RawBytes,
+			all:              d.Windows,
+			lastLog:          d.LastLog,
+			Windows:          spans(d.Windows, false),
+			Abandoned:        spans(d.Windows, true),
+			Holes:            spans(backups.Holes(d.Windows, d.LastLog), false),
+			LastFull:         humanize.Instant(d.LastFull),
+			LastDifferential: humanize.Instant(d.LastDifferential),
+			LastLog:          humanize.Instant(d.LastLog),
+			ListedFrom:       humanize.Instant(d.ListedFrom),
 		})
 	}
 	return out
@@ -82,7 +98,9 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 
 // namedOf returns the named backups, or only those that have a database if that is not empty.
 func namedOf(l backup.Listing, database string) []backup.Named {
-	return slices.DeleteFunc(append([]backup.Named{}, l.Named...), func(n backup.Named) bool { return database != "" && !slices.Contains(n.Databases, database) })
+	return slices.DeleteFunc(append([]backup.Named{}, l.Named...), func(n backup.Named) bool {
+		return database != "" && !slices.Contains(n.Databases, database)
+	})
 }
 
 func spans(windows []backup.Window, abandoned bool) []span {

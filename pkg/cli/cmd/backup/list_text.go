@@ -68,7 +68,8 @@ func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
 	for _, n := range a.Named {
 		fmt.Fprintf(b, "  Named backup %s\n", backups.Printable(n.Name))
 		if len(n.Databases) > 0 {
-			fmt.Fprintf(b, "    taken %s · kept until %s · %s\n    %s\n", humanize.Stamp(n.Taken, now.Location()), humanize.Stamp(n.KeepUntil, now.Location()),
+			fmt.Fprintf(b, "    taken %s · kept until %s · %s\n    %s\n",
+				humanize.Stamp(n.Taken, now.Location()), humanize.Stamp(n.KeepUntil, now.Location()),
 				humanize.Size(n.Bytes), backups.Printable(serverplan.Some(n.Databases)))
 		}
 		if n.Problem != "" {
@@ -90,7 +91,8 @@ func (d listedDatabase) title(now time.Time) string {
 	}
 	title += " · " + humanize.Size(d.Bytes) + " in the store"
 	if d.LastFull != nil {
-		title += fmt.Sprintf(" · last full %s (%s of data)", humanize.Stamp(*d.LastFull, now.Location()), humanize.Size(d.RawBytes))
+		title += fmt.Sprintf(" · last full %s (%s of data)",
+			humanize.Stamp(*d.LastFull, now.Location()), humanize.Size(d.RawBytes))
 	}
 	return title
 }

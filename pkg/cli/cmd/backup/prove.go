@@ -74,12 +74,16 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 
 // send shows the plan and writes the request.
 func (o *testOptions) send(ctx context.Context, r *change.Result, server backups.Server) (err error) {
-	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
+	if err := installation.RequireRequestAPI(
+		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
+	); err != nil {
 		return err
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Test the backups of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "up to %s of databases get a marker, and are restored and checked; clients keep writing", server.Spec.Backup.Effective().RestoreTest.MaxSize)
-	p.Add("needs", "one more server of the edition %s with a volume, until the test ends", cmp.Or(server.Spec.Edition, "Developer"))
+	p.Add("effect", "up to %s of databases get a marker, and are restored and checked; clients keep writing",
+		server.Spec.Backup.Effective().RestoreTest.MaxSize)
+	p.Add("needs", "one more server of the edition %s with a volume, until the test ends",
+		cmp.Or(server.Spec.Edition, "Developer"))
 	r.Plan, r.RequestID = p.Lines, change.NewID("test")
 	_, err = o.Apply(r, p, "", func() error {
 		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, r.RequestID)
@@ -100,7 +104,8 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 		case begun && (tests.Current == nil || (run != "" && tests.Current.ID != run)):
 			return true, o.report(t, r, tests)
 		case !begun && s.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != r.RequestID:
-			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced", r.RequestID)
+			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced",
+				r.RequestID)
 		case !o.Wait && (tests.Current != nil || tests.Waiting != ""):
 			r.Result = v1alpha1.RequestRunning
 			t.Done("accepted; the test continues in the background")
@@ -117,18 +122,23 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 
 // report tells the result of the test that has ended last.
 func (o *testOptions) report(t *change.Trail, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
-	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSkipped, Message: "the backups go to another archive now"})
+	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
+		Result:  v1alpha1.RestoreTestSkipped,
+		Message: "the backups go to another archive now",
+	})
 	r.Message = last.Message
 	message := backups.Printable(last.Message)
 	if last.Result == v1alpha1.RestoreTestSkipped {
 		r.Result = v1alpha1.RequestRefused
 		r.Reason = v1alpha1.ReasonRestoreUnproven
-		return exit.Errorf(exit.Refused, "remove the cause, and run the command again", "the restore test was skipped: %s", message)
+		return exit.Errorf(exit.Refused, "remove the cause, and run the command again",
+			"the restore test was skipped: %s", message)
 	}
 	if last.Result != v1alpha1.RestoreTestSucceeded {
 		r.Result = v1alpha1.RequestFailed
 		r.Reason = v1alpha1.ReasonRestoreUnproven
-		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s", message)
+		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s",
+			message)
 	}
 	r.Result = v1alpha1.RequestDone
 	t.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)

@@ -19,7 +19,12 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 		says         string
 	}{
 		{line: "sales", result: "Succeeded", code: exit.OK, says: "proven in 4m12s: the answer"},
-		{line: "one", result: "Succeeded", code: exit.OK, says: "lake: never proven: 5.1 TiB is above restoreTest.maxSize"},
+		{
+			line:   "one",
+			result: "Succeeded",
+			code:   exit.OK,
+			says:   "lake: never proven: 5.1 TiB is above restoreTest.maxSize",
+		},
 		{line: "sales", result: "Failed", code: exit.Unexpected, says: "the restore test failed: the answer"},
 		{line: "sales", result: "Skipped", code: exit.Refused, says: "was skipped: the answer"},
 		{line: "sales --wait=false", result: "", code: exit.OK, says: "continues in the background"},
@@ -27,8 +32,13 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
 			s := map[string]any{
-				"request":   u.GetAnnotations()[v1alpha1.AnnotationRestoreTest],
-				"last":      map[string]any{"result": c.result, "message": "the answer", "startedAt": "2026-12-13T04:00:00Z", "completedAt": "2026-12-13T04:04:12Z"},
+				"request": u.GetAnnotations()[v1alpha1.AnnotationRestoreTest],
+				"last": map[string]any{
+					"result":      c.result,
+					"message":     "the answer",
+					"startedAt":   "2026-12-13T04:00:00Z",
+					"completedAt": "2026-12-13T04:04:12Z",
+				},
 				"databases": []any{map[string]any{"name": "lake", "omitted": "5.1 TiB is above restoreTest.maxSize"}},
 			}
 			if c.result == "" {
@@ -53,7 +63,11 @@ func TestTest_ItsInstanceIsNotListedOrChecked(t *testing.T) {
 	a := cluster(t, policy())
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: named("sales-test-1")}
 	i.Labels = map[string]string{v1alpha1.LabelRestoreTestOf: "sales"}
-	i.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Name: "sales", Controller: new(true)}}
+	i.OwnerReferences = []metav1.OwnerReference{{
+		APIVersion: v1alpha1.GroupVersion.String(),
+		Name:       "sales",
+		Controller: new(true),
+	}}
 	a.Add(t, i)
 	for _, line := range []string{"list -o json", "check -o json"} {
 		if o := run(t, a, line); !strings.Contains(o.out, `one"`) || strings.Contains(o.out, i.Name) {

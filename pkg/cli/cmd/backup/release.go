@@ -14,7 +14,11 @@ import (
 )
 
 func newRelease(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup release"}, kind: v1alpha1.RequestReleaseBackup, noun: "release"}
+	o := &createOptions{
+		Call: change.Call{Factory: f, Streams: s, Verb: "backup release"},
+		kind: v1alpha1.RequestReleaseBackup,
+		noun: "release",
+	}
 	cmd := &cobra.Command{
 		Use:   "release NAME",
 		Short: "Stop keeping a named backup",

@@ -65,10 +65,21 @@ func newBucket(t *testing.T, age time.Duration) *bucket {
 	b.flags = " --store s3://sql/prod --endpoint " + server.URL + b.ca
 	at := backup.Location{S3: &backup.S3{Bucket: "sql", Prefix: "prod", Endpoint: server.URL, Region: "us-east-1"}}
 	var err error
-	b.Store, err = cloud.Open(at, backup.Credentials{For: at, AccessKeyID: "id", SecretAccessKey: "hush", CA: string(ca)})
+	b.Store, err = cloud.Open(at, backup.Credentials{
+		For:             at,
+		AccessKeyID:     "id",
+		SecretAccessKey: "hush",
+		CA:              string(ca),
+	})
 	check(t, err)
 	for _, id := range []string{"sales-k3v9x2", "sales-k3v9x2a"} {
-		_, err := archivetest.Fill(t.Context(), b, archivetest.Shape{ID: id, Start: written.Add(-24 * time.Hour), Days: 1, Databases: 1, LogInterval: 6 * time.Hour}, 2)
+		_, err := archivetest.Fill(t.Context(), b, archivetest.Shape{
+			ID:          id,
+			Start:       written.Add(-24 * time.Hour),
+			Days:        1,
+			Databases:   1,
+			LogInterval: 6 * time.Hour,
+		}, 2)
 		check(t, err)
 	}
 	return b
@@ -92,15 +103,19 @@ func (b *bucket) keys(t *testing.T, prefix string) (keys []string) {
 
 func TestList_ReadsAStoreWithoutACluster(t *testing.T) {
 	b := newBucket(t, 0)
-	run(t, nil, "backup list"+b.flags).want(t, exit.OK, "Archive sales-k3v9x2 of data/demo", "Archive sales-k3v9x2a of", "db0 ·", "restorable 20")
+	run(t, nil, "backup list"+b.flags).want(t, exit.OK, "Archive sales-k3v9x2 of data/demo",
+		"Archive sales-k3v9x2a of", "db0 ·", "restorable 20")
 	check(t, b.Delete(t.Context(), b.keys(t, "sales-k3v9x2/data/")[3]))
 	run(t, nil, "backup list sales-k3v9x2"+b.flags).want(t, exit.OK, "! cannot use", "(12h ago)")
 	run(t, nil, "backup list sales-typo"+b.flags).want(t, exit.NotFound, "no archive sales-typo")
-	run(t, nil, "backup list"+b.flags+" --store s3://sql/other").want(t, exit.NotFound, "there is no archive in s3://sql/other")
-	run(t, nil, "backup list"+b.flags+" --store s3://other").want(t, exit.NotFound, "has no bucket other", "correct --store")
+	run(t, nil,
+		"backup list"+b.flags+" --store s3://sql/other").want(t, exit.NotFound, "there is no archive in s3://sql/other")
+	run(t, nil,
+		"backup list"+b.flags+" --store s3://other").want(t, exit.NotFound, "has no bucket other", "correct --store")
 	run(t, nil, "backup list"+strings.TrimSuffix(b.flags, b.ca)).want(t, exit.Unexpected, "with --ca-file")
 	check(t, b.Put(t.Context(), "sales-k3v9x2/archive.json", []byte(`{"formatVersion":99}`)))
-	run(t, nil, "backup list"+b.flags).want(t, exit.Unexpected, "Archive sales-k3v9x2 cannot be read", "Archive sales-k3v9x2a of", "incomplete")
+	run(t, nil, "backup list"+b.flags).want(t, exit.Unexpected, "Archive sales-k3v9x2 cannot be read",
+		"Archive sales-k3v9x2a of", "incomplete")
 	t.Setenv("AWS_ACCESS_KEY_ID", "")
 	run(t, nil, "backup list"+b.flags).want(t, exit.Usage, "no key AWS_ACCESS_KEY_ID")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "")
@@ -110,7 +125,8 @@ func TestList_ReadsAStoreWithoutACluster(t *testing.T) {
 func TestTheNameOfAServerLeadsToItsArchives(t *testing.T) {
 	b := newBucket(t, 48*time.Hour)
 	for _, verb := range []string{"backup list demo", "backup delete demo --yes --confirm=demo"} {
-		run(t, nil, verb+b.flags).want(t, exit.NotFound, "demo is the name of a server", "sales-k3v9x2 (data/demo), sales-k3v9x2a (data/demo)")
+		run(t, nil, verb+b.flags).want(t, exit.NotFound, "demo is the name of a server",
+			"sales-k3v9x2 (data/demo), sales-k3v9x2a (data/demo)")
 	}
 }
 
@@ -124,7 +140,9 @@ func TestDelete_RefusesAnArchiveThatIsInUse(t *testing.T) {
 	run(t, nil, deleteSales+b.flags).want(t, exit.Refused, "written to 1h ago")
 	flags := b.flags + " --ignore-recent-writes"
 	run(t, nil, deleteSales+flags+" --dry-run").want(t, exit.OK, "cluster not checked", "nothing was changed")
-	run(t, cluster(t, nil), "backup delete sales-k3v9x2 --yes"+flags).want(t, exit.NotConfirmed, "prod/sales still exists", "--confirm=sales-k3v9x2")
+	run(t, cluster(t, nil), "backup delete sales-k3v9x2 --yes"+flags).want(
+		t, exit.NotConfirmed, "prod/sales still exists", "--confirm=sales-k3v9x2",
+	)
 	run(t, nil, "backup delete sales-k3v9x2 --yes --confirm=sales"+flags).want(t, exit.NotConfirmed)
 	run(t, nil, "backup delete ../sales"+flags).want(t, exit.Usage)
 	if after := len(b.keys(t, "")); after != before {
@@ -151,6 +169,7 @@ func TestList_ShowsTheNamedBackupsOfAStore(t *testing.T) {
 	check(t, err)
 	p, err := a.Plan(t.Context(), archive.Request{Database: "db0"})
 	check(t, err)
-	check(t, a.PutNamed(t.Context(), "old", "r1", time.Date(2999, 6, 15, 0, 0, 0, 0, time.UTC), []chain.Set{p.Steps[0].Set}))
+	check(t,
+		a.PutNamed(t.Context(), "old", "r1", time.Date(2999, 6, 15, 0, 0, 0, 0, time.UTC), []chain.Set{p.Steps[0].Set}))
 	run(t, cluster(t, nil), "backup list"+b.flags).want(t, exit.OK, "Named backup old", "kept until 2999-06")
 }

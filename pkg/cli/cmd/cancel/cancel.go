@@ -88,16 +88,20 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	status := o.Command("status", o.Name)
 	switch {
 	case g.answered():
-		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.last))
+		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n",
+			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.last))
 		r.Result, r.Message = change.ResultAlreadySo, answerText(g.last)
 		return nil
 	case g.moving:
-		return exit.Errorf(exit.Refused, "follow it: "+status+" -w", "cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
+		return exit.Errorf(exit.Refused, "follow it: "+status+" -w",
+			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 	p := o.plan(g)
 	r.Plan = p.Lines
 	r.Request = g.request
-	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error { return o.takeBack(ctx) }); !applied {
+	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error {
+		return o.takeBack(ctx)
+	}); !applied {
 		return err
 	}
 	return o.follow(ctx, r)
@@ -125,7 +129,8 @@ func (o *Options) find(ctx context.Context) (given, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 		if meta.IsNoMatchError(err) {
-			return given{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(), "the operator is not installed in this cluster")
+			return given{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+				"the operator is not installed in this cluster")
 		}
 		return given{}, fmt.Errorf("list availability groups: %w", err)
 	}
@@ -171,7 +176,10 @@ func (o *Options) mine(x client.Object) *v1alpha1.Request {
 
 // plan is what will happen.
 func (o *Options) plan(g given) *change.Plan {
-	p := &change.Plan{Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", g.request.Kind, o.Namespace, o.Name, o.ID), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", g.request.Kind, o.Namespace, o.Name, o.ID),
+		Level: change.Reversible,
+	}
 	if g.request.By != "" {
 		p.Add("request", "sent by %s", g.request.By)
 	}

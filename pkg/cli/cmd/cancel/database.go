@@ -16,7 +16,8 @@ import (
 
 const replacement = "replacement"
 
-// workOf returns what the ID names in the object of a database, or "", and how far that is. The phase is "" before its start.
+// workOf returns what the ID names in the object of a database, or "", and how far that is. The phase is
+// "" before its start.
 func (o *Options) workOf(d *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
 	switch s, q := &d.Status, server.Unanswered(o.mine(d), d.Status.LastRequest); {
 	case s.Replacement != nil && s.Replacement.ID == o.ID:
@@ -41,12 +42,18 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 		r.Message = string(phase)
 		return nil
 	case noun == replacement && phase != "" && d.Status.Replacement.Stage != "":
-		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"), "cannot cancel %s: the swap of the databases has begun", o.ID)
+		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"),
+			"cannot cancel %s: the swap of the databases has begun", o.ID)
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s", noun, backups.Printable(d.DatabaseName()), o.Namespace, o.Name, o.ID), Level: change.Outage}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s",
+			noun, backups.Printable(d.DatabaseName()), o.Namespace, o.Name, o.ID),
+		Level: change.Outage,
+	}
 	p.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
 	if i := d.Import(); noun != replacement && i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
-		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s", backups.Printable(i.Cutover.Undo))
+		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
+			backups.Printable(i.Cutover.Undo))
 	}
 	next := d.DeepCopy()
 	write := func() error { return o.PatchObject(ctx, next, d) }
@@ -55,7 +62,8 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 		if o.mine(d) != nil {
 			delete(next.Annotations, v1alpha1.AnnotationRequest)
 		}
-	case d.Status.Found || d.Spec.DeletionPolicy == v1alpha1.DeletionDelete: // deleting this object could drop a complete database
+	// deleting this object could drop a complete database
+	case d.Status.Found || d.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
 		next.Spec.RestoreFrom = nil
 		next.Spec.ImportFrom = nil
 		if err := o.PlanSpec(p, d, next); err != nil {
@@ -78,8 +86,11 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 		if err := o.Client.Get(ctx, client.ObjectKeyFromObject(d), now); err != nil {
 			return fmt.Errorf("read the object %s: %w", d.Name, err)
 		}
-		if _, is := o.workOf(now); is != phase || now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != d.Annotations[v1alpha1.AnnotationRequest] {
-			return exit.Errorf(exit.Conflict, "run the command again", "cannot cancel %s: it has changed since the plan was shown", o.ID)
+		if _, is := o.workOf(now); is != phase ||
+			now.Generation != d.Generation ||
+			now.Annotations[v1alpha1.AnnotationRequest] != d.Annotations[v1alpha1.AnnotationRequest] {
+			return exit.Errorf(exit.Conflict, "run the command again",
+				"cannot cancel %s: it has changed since the plan was shown", o.ID)
 		}
 		d.ResourceVersion, next.ResourceVersion = now.ResourceVersion, now.ResourceVersion
 		return write()
@@ -100,7 +111,8 @@ func (o *Options) followDatabase(ctx context.Context, r *change.Result, d *v1alp
 	err := change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		noun, phase := o.workOf(now)
 		if phase == v1alpha1.RestoreDone {
-			return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name), "too late: the %s has finished", noun)
+			return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name), "too late: the %s has finished",
+				noun)
 		}
 		t.Step("waiting for the operator to stop")
 		return phase != v1alpha1.RestoreRunning, nil

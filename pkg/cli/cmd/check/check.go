@@ -38,7 +38,13 @@ type Options struct {
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Factory: f, Streams: s, OperatorNamespace: manifests.DefaultNamespace, Timeout: 5 * time.Minute, Output: formatText}
+	o := &Options{
+		Factory:           f,
+		Streams:           s,
+		OperatorNamespace: manifests.DefaultNamespace,
+		Timeout:           5 * time.Minute,
+		Output:            formatText,
+	}
 	cmd := &cobra.Command{
 		Use:   "check [NAME]",
 		Short: "Check the cluster before installing, or the operator and its groups afterwards",
@@ -80,7 +86,8 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 	fl := cmd.Flags()
 	fl.BoolVar(&o.Pre, "pre", false, "Check whether the operator can be installed here")
 	fl.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Check the groups and instances of all namespaces")
-	fl.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace, "With --pre: namespace to install the operator in")
+	fl.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace,
+		"With --pre: namespace to install the operator in")
 	fl.StringVarP(&o.Output, "output", "o", o.Output, "Output format: text, short (problems only) or json")
 	fl.BoolVar(&o.Production, "production", false, "Report as warnings what is missing for production")
 	fl.BoolVar(&o.Strict, "strict", false, "Exit with 10 if there are warnings")
@@ -100,7 +107,8 @@ func (o *Options) Validate() error {
 	case o.Pre && o.Name != "":
 		return exit.Errorf(exit.Usage, "leave out the name", "--pre checks the cluster, not %s", o.Name)
 	case o.Pre && o.Production:
-		return exit.Errorf(exit.Usage, "use --production once a group or an instance exists", "--pre and --production cannot be combined")
+		return exit.Errorf(exit.Usage, "use --production once a group or an instance exists",
+			"--pre and --production cannot be combined")
 	case o.AllNamespaces && o.Name != "":
 		return exit.Errorf(exit.Usage, "use -n", "a name and --all-namespaces cannot be combined")
 	}
@@ -153,7 +161,14 @@ func (o *Options) checker() (*check.Checker, error) {
 	}
 	render := manifests.Default()
 	render.Namespace = o.OperatorNamespace
-	return &check.Checker{Client: c, Server: check.AskServer(config, o.Factory.Clock()), Namespace: ns, Self: o.Factory.Program(), Render: render, LookUpAccount: managers.LookUpAccount}, nil
+	return &check.Checker{
+		Client:        c,
+		Server:        check.AskServer(config, o.Factory.Clock()),
+		Namespace:     ns,
+		Self:          o.Factory.Program(),
+		Render:        render,
+		LookUpAccount: managers.LookUpAccount,
+	}, nil
 }
 
 func (o *Options) rows(ctx context.Context, ch *check.Checker) []check.Row {

@@ -44,15 +44,42 @@ var update = flag.Bool("update", false, "rewrite golden files")
 func rows() []check.Row {
 	return []check.Row{
 		{Group: "Kubernetes", Name: "version", Status: check.OK, Message: "v1.36.3"},
-		{Group: "Kubernetes", Name: "clock of this machine", Status: check.Warn, Message: "is 12s ahead of the API server's", Hint: "synchronize it with NTP", Code: check.CodeLocalClock},
-		{Group: "Storage", Name: "classes", Status: check.Fail, Message: "the cluster has\nno StorageClass", Hint: "install a CSI driver", Code: check.CodeNoStorageClass},
-		{Group: "Storage", Name: "expansion", Status: check.Warn, Message: "cannot be checked: forbidden: storageclasses", Code: check.CodeUnseen},
+		{
+			Group:   "Kubernetes",
+			Name:    "clock of this machine",
+			Status:  check.Warn,
+			Message: "is 12s ahead of the API server's",
+			Hint:    "synchronize it with NTP",
+			Code:    check.CodeLocalClock,
+		},
+		{
+			Group:   "Storage",
+			Name:    "classes",
+			Status:  check.Fail,
+			Message: "the cluster has\nno StorageClass",
+			Hint:    "install a CSI driver",
+			Code:    check.CodeNoStorageClass,
+		},
+		{
+			Group:   "Storage",
+			Name:    "expansion",
+			Status:  check.Warn,
+			Message: "cannot be checked: forbidden: storageclasses",
+			Code:    check.CodeUnseen,
+		},
 	}
 }
 
 func TestScreens(t *testing.T) {
 	t.Parallel()
-	note := check.Row{Group: "Instance default/one", Name: "edition", Status: check.Note, Message: "Evaluation is a trial", Hint: "choose a licensed edition", Code: check.CodeEdition}
+	note := check.Row{
+		Group:   "Instance default/one",
+		Name:    "edition",
+		Status:  check.Note,
+		Message: "Evaluation is a trial",
+		Hint:    "choose a licensed edition",
+		Code:    check.CodeEdition,
+	}
 	for _, tc := range []struct {
 		file, format string
 		rows         []check.Row
@@ -130,8 +157,14 @@ func TestCheck_ExitCodes(t *testing.T) {
 		for _, u := range objects {
 			a.Add(t, u)
 		}
-		a.Add(t, &unstructured.Unstructured{Object: map[string]any{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-			"metadata": map[string]any{"namespace": manifests.DefaultNamespace, "name": manifests.Name}, "spec": map[string]any{"holderIdentity": "c-1"}}})
+		a.Add(t, &unstructured.Unstructured{
+			Object: map[string]any{
+				"apiVersion": "coordination.k8s.io/v1",
+				"kind":       "Lease",
+				"metadata":   map[string]any{"namespace": manifests.DefaultNamespace, "name": manifests.Name},
+				"spec":       map[string]any{"holderIdentity": "c-1"},
+			},
+		})
 	}
 	for name, tc := range map[string]struct {
 		prepare func(*testing.T, *clitest.API)
@@ -139,29 +172,87 @@ func TestCheck_ExitCodes(t *testing.T) {
 		code    exit.Code
 		want    string
 	}{
-		"before: one node is a warning":            {prepare: nil, args: []string{"--pre"}, code: exit.OK, want: check.CodeSpread},
-		"before, strict":                           {prepare: nil, args: []string{"--pre", "--strict"}, code: exit.Warnings, want: check.CodeSpread},
-		"before: a missing right fails":            {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "deployments") }, args: []string{"--pre"}, code: exit.Unexpected, want: "create deployments.apps"},
-		"before: what may not be seen is no error": {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("list", "nodes"); a.Forbid("list", "storageclasses") }, args: []string{"--pre"}, code: exit.OK, want: check.CodeUnseen},
-		"nothing is installed":                     {prepare: nil, args: nil, code: exit.Unexpected, want: check.CodeNotInstalled},
-		"all well":                                 {prepare: installed, args: []string{"--strict"}, code: exit.OK, want: "all "},
-		"a role was cut": {prepare: func(t *testing.T, a *clitest.API) {
-			installed(t, a)
-			a.Change("clusterroles", "", manifests.Name, func(u *unstructured.Unstructured) { u.Object["rules"] = []any{} })
-		}, args: nil, code: exit.Unexpected, want: check.CodeOperatorRules},
-		"nobody leads": {prepare: func(t *testing.T, a *clitest.API) {
-			installed(t, a)
-			a.Change("leases", manifests.DefaultNamespace, manifests.Name, func(u *unstructured.Unstructured) { u.Object["spec"] = map[string]any{} })
-		}, args: nil, code: exit.Unexpected, want: check.CodeLeaderLock},
-		"a definition is older than the operator": {prepare: func(t *testing.T, a *clitest.API) {
-			installed(t, a)
-			a.Change("customresourcedefinitions", "", "sqlserverinstances.kubectl-mssql.io", func(u *unstructured.Unstructured) {
-				versions, _, _ := unstructured.NestedSlice(u.Object, "spec", "versions")
-				unstructured.RemoveNestedField(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "spec", "properties", "timezone") //nolint:forcetypeassert // a test
-				_ = unstructured.SetNestedSlice(u.Object, versions, "spec", "versions")
-			})
-		}, args: []string{"--strict"}, code: exit.Warnings, want: "spec.timezone"},
-		"a name that nobody has":   {prepare: installed, args: []string{"other"}, code: exit.Unexpected, want: "no availability group or instance of that name"},
+		"before: one node is a warning": {
+			prepare: nil,
+			args:    []string{"--pre"},
+			code:    exit.OK,
+			want:    check.CodeSpread,
+		},
+		"before, strict": {
+			prepare: nil,
+			args:    []string{"--pre", "--strict"},
+			code:    exit.Warnings,
+			want:    check.CodeSpread,
+		},
+		"before: a missing right fails": {
+			prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "deployments") },
+			args:    []string{"--pre"},
+			code:    exit.Unexpected,
+			want:    "create deployments.apps",
+		},
+		"before: what may not be seen is no error": {
+			prepare: func(_ *testing.T, a *clitest.API) {
+				a.Forbid("list", "nodes")
+				a.Forbid("list", "storageclasses")
+			},
+			args: []string{"--pre"},
+			code: exit.OK,
+			want: check.CodeUnseen,
+		},
+		"nothing is installed": {
+			prepare: nil,
+			args:    nil,
+			code:    exit.Unexpected,
+			want:    check.CodeNotInstalled,
+		},
+		"all well": {
+			prepare: installed,
+			args:    []string{"--strict"},
+			code:    exit.OK,
+			want:    "all ",
+		},
+		"a role was cut": {
+			prepare: func(t *testing.T, a *clitest.API) {
+				installed(t, a)
+				a.Change("clusterroles", "", manifests.Name, func(u *unstructured.Unstructured) {
+					u.Object["rules"] = []any{}
+				})
+			},
+			args: nil,
+			code: exit.Unexpected,
+			want: check.CodeOperatorRules,
+		},
+		"nobody leads": {
+			prepare: func(t *testing.T, a *clitest.API) {
+				installed(t, a)
+				a.Change("leases", manifests.DefaultNamespace, manifests.Name, func(u *unstructured.Unstructured) {
+					u.Object["spec"] = map[string]any{}
+				})
+			},
+			args: nil,
+			code: exit.Unexpected,
+			want: check.CodeLeaderLock,
+		},
+		"a definition is older than the operator": {
+			prepare: func(t *testing.T, a *clitest.API) {
+				installed(t, a)
+				a.Change("customresourcedefinitions", "", "sqlserverinstances.kubectl-mssql.io",
+					func(u *unstructured.Unstructured) {
+						versions, _, _ := unstructured.NestedSlice(u.Object, "spec", "versions")
+						unstructured.RemoveNestedField(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "spec", "properties", "timezone") //nolint:forcetypeassert // a test
+						_ = unstructured.SetNestedSlice(u.Object, versions, "spec", "versions")
+					})
+			},
+			args: []string{"--strict"},
+			code: exit.Warnings,
+			want: "spec.timezone",
+		},
+		"a name that nobody has": {
+			prepare: installed,
+			args:    []string{"other"},
+			code:    exit.Unexpected,
+			want:    "no availability group or instance of that name",
+		},
 		"--pre with a name":        {prepare: nil, args: []string{"--pre", "x"}, code: exit.Usage, want: ""},
 		"an unknown output format": {prepare: nil, args: []string{"-o", "xml"}, code: exit.Usage, want: ""},
 	} {
@@ -190,7 +281,11 @@ func TestCheck_JSONIsWholeWhenSomethingFailed(t *testing.T) {
 	if jerr := json.Unmarshal([]byte(out), &r); jerr != nil {
 		t.Fatalf("%v\n%s", jerr, out)
 	}
-	if exit.Of(err) != exit.Unexpected || r.ExitCode != 1 || r.Status != check.Fail || r.Failed == 0 || r.Kind != "CheckReport" {
+	if exit.Of(err) != exit.Unexpected ||
+		r.ExitCode != 1 ||
+		r.Status != check.Fail ||
+		r.Failed == 0 ||
+		r.Kind != "CheckReport" {
 		t.Errorf("%v, %+v", err, r)
 	}
 	for _, row := range r.Rows {

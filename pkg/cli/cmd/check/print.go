@@ -79,7 +79,9 @@ func screen(s *iostreams.IOStreams, rows []check.Row) string {
 		case check.OK:
 		}
 		pad := strings.Repeat(" ", width-len([]rune(row.Name)))
-		fmt.Fprintf(&b, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad, s.Plain(oneLine(row.Message)))
+		fmt.Fprintf(
+			&b, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad, s.Plain(oneLine(row.Message)),
+		)
 		if row.Code != "" {
 			fmt.Fprintf(&b, "  (%s)", row.Code)
 		}
@@ -114,9 +116,14 @@ func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) st
 	}
 	switch {
 	case r.Failed > 0:
-		return line(iostreams.StyleRed, s.Mark(iostreams.MarkBad), fmt.Sprintf("%d failed, %d warnings", r.Failed, r.Warnings)+notes+details)
+		return line(iostreams.StyleRed, s.Mark(iostreams.MarkBad),
+			fmt.Sprintf("%d failed, %d warnings", r.Failed, r.Warnings)+notes+details)
 	case r.Warnings > 0:
-		return line(iostreams.StyleYellow, s.Mark(iostreams.MarkWarn), fmt.Sprintf("%d warnings, no failures", r.Warnings)+notes+details)
+		return line(
+			iostreams.StyleYellow,
+			s.Mark(iostreams.MarkWarn),
+			fmt.Sprintf("%d warnings, no failures", r.Warnings)+notes+details,
+		)
 	case notes != "":
 		return line(iostreams.StyleNone, noteMark(s), "no warnings, no failures"+notes+details)
 	}

@@ -64,21 +64,27 @@ func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 	t.Parallel()
 	a := withOperator(t, false)
 	for name, want := range map[string][]string{
-		"demo": {check.CodeNoMemoryLimit, check.CodeMovingTag, check.CodeSingleReplica, check.CodeEdition, "MSSQL3040", check.CodeNoAlerts},
-		"one":  {check.CodeNoMemoryLimit, check.CodeEdition, "MSSQL3041", check.CodeNoAlerts},
+		"demo": {
+			check.CodeNoMemoryLimit, check.CodeMovingTag, check.CodeSingleReplica, check.CodeEdition, "MSSQL3040",
+			check.CodeNoAlerts,
+		},
+		"one": {check.CodeNoMemoryLimit, check.CodeEdition, "MSSQL3041", check.CodeNoAlerts},
 	} {
 		plain := report(t, a, name)
 		production := report(t, a, name, "--production")
 		var codes []string
 		for _, n := range plain.Notes {
 			codes = append(codes, n.Code)
-			warns := func(r check.Row) bool { return r.Status == check.Warn && r.Code == n.Code && r.Message == n.Message }
+			warns := func(r check.Row) bool {
+				return r.Status == check.Warn && r.Code == n.Code && r.Message == n.Message
+			}
 			if !slices.ContainsFunc(production.Rows, warns) || slices.ContainsFunc(plain.Rows, warns) {
 				t.Errorf("%s: %s must be a warning with --production only", name, n.Code)
 			}
 		}
 		if !slices.Equal(codes, want) || len(production.Notes) > 0 || production.Warnings != plain.Warnings+len(want) {
-			t.Errorf("%s: notes %q; %d warnings, and %d with --production", name, codes, plain.Warnings, production.Warnings)
+			t.Errorf("%s: notes %q; %d warnings, and %d with --production",
+				name, codes, plain.Warnings, production.Warnings)
 		}
 		if slices.ContainsFunc(plain.Rows, func(r check.Row) bool { return r.Status == check.Note }) {
 			t.Errorf("%s: a row has a status that 0.2.0 does not know", name)
@@ -106,11 +112,31 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 		prepare    func(*clitest.API)
 		code, says string
 	}{
-		"installed":            {monitoring: true, prepare: func(*clitest.API) {}, code: "", says: "exists"},
-		"not installed":        {monitoring: false, prepare: func(*clitest.API) {}, code: check.CodeNoAlerts, says: "there is no PrometheusRule"},
-		"no CRD":               {monitoring: false, prepare: func(a *clitest.API) { a.Remove("prometheusrules") }, code: check.CodeNoAlerts, says: "no CRD"},
-		"no right to the rule": {monitoring: true, prepare: func(a *clitest.API) { a.Forbid("get", "prometheusrules") }, code: check.CodeUnseen, says: "unknown: cannot read"},
-		"no right to operator": {monitoring: true, prepare: func(a *clitest.API) { a.Forbid("*", "deployments") }, code: check.CodeUnseen, says: "unknown: "},
+		"installed": {monitoring: true, prepare: func(*clitest.API) {}, code: "", says: "exists"},
+		"not installed": {
+			monitoring: false,
+			prepare:    func(*clitest.API) {},
+			code:       check.CodeNoAlerts,
+			says:       "there is no PrometheusRule",
+		},
+		"no CRD": {
+			monitoring: false,
+			prepare:    func(a *clitest.API) { a.Remove("prometheusrules") },
+			code:       check.CodeNoAlerts,
+			says:       "no CRD",
+		},
+		"no right to the rule": {
+			monitoring: true,
+			prepare:    func(a *clitest.API) { a.Forbid("get", "prometheusrules") },
+			code:       check.CodeUnseen,
+			says:       "unknown: cannot read",
+		},
+		"no right to operator": {
+			monitoring: true,
+			prepare:    func(a *clitest.API) { a.Forbid("*", "deployments") },
+			code:       check.CodeUnseen,
+			says:       "unknown: ",
+		},
 	} {
 		a := withOperator(t, tc.monitoring)
 		tc.prepare(a)
@@ -120,7 +146,9 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 			t.Fatalf("%s: %+v", name, rows)
 		}
 		for _, row := range rows {
-			if row.Code != tc.code || !strings.Contains(row.Message, tc.says) || (row.Status == check.Note) != (tc.code != "") {
+			if row.Code != tc.code ||
+				!strings.Contains(row.Message, tc.says) ||
+				(row.Status == check.Note) != (tc.code != "") {
 				t.Errorf("%s: %+v", name, row)
 			}
 		}
@@ -130,7 +158,8 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 func TestProduction_ANamespaceWithoutServersIsNoAllClear(t *testing.T) {
 	t.Parallel()
 	a := withOperator(t, false)
-	if plain, production := report(t, a, "-n", "typo"), report(t, a, "-n", "typo", "--production"); production.Warnings != plain.Warnings+1 {
+	if plain, production := report(t, a, "-n", "typo"),
+		report(t, a, "-n", "typo", "--production"); production.Warnings != plain.Warnings+1 {
 		t.Errorf("%d warnings, and %d with --production", plain.Warnings, production.Warnings)
 	}
 }
@@ -139,7 +168,11 @@ func TestCheck_NamesWhatStopsTheNextPod(t *testing.T) {
 	t.Parallel()
 	a := withOperator(t, false)
 	a.Change("deployments", manifests.DefaultNamespace, manifests.Name, func(u *unstructured.Unstructured) {
-		u.Object["status"] = map[string]any{"replicas": int64(3), "readyReplicas": int64(2), "updatedReplicas": int64(1)}
+		u.Object["status"] = map[string]any{
+			"replicas":        int64(3),
+			"readyReplicas":   int64(2),
+			"updatedReplicas": int64(1),
+		}
 	})
 	a.Change("configmaps", manifests.DefaultNamespace, manifests.SettingsName, func(u *unstructured.Unstructured) {
 		text, _, _ := unstructured.NestedString(u.Object, "data", "settings.yaml")
@@ -152,7 +185,8 @@ func TestCheck_NamesWhatStopsTheNextPod(t *testing.T) {
 		t.Errorf("a rollout that is stuck passes: %+v", r.Rows)
 	}
 	if !slices.ContainsFunc(r.Notes, func(x check.Row) bool {
-		return strings.Contains(x.Hint, `patch sqlag/demo --type merge -p '{"spec":{"imagePullSecrets":[{"name":"registry"}]}}'`)
+		return strings.Contains(x.Hint,
+			`patch sqlag/demo --type merge -p '{"spec":{"imagePullSecrets":[{"name":"registry"}]}}'`)
 	}) {
 		t.Errorf("a group without the pull Secret passes: %+v", r.Notes)
 	}

@@ -55,22 +55,32 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 		write func(root *cobra.Command, w io.Writer, descriptions bool) error
 		load  string
 	}{
-		"bash": {write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenBashCompletionV2(w, d) },
-			load: "source <(kubectl-mssql completion bash)"},
-		"zsh": {write: func(r *cobra.Command, w io.Writer, d bool) error {
-			if d {
-				return r.GenZshCompletion(w)
-			}
-			return r.GenZshCompletionNoDesc(w)
-		}, load: "source <(kubectl-mssql completion zsh)"},
-		"fish": {write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenFishCompletion(w, d) },
-			load: "kubectl-mssql completion fish | source"},
-		"powershell": {write: func(r *cobra.Command, w io.Writer, d bool) error {
-			if d {
-				return r.GenPowerShellCompletionWithDesc(w)
-			}
-			return r.GenPowerShellCompletion(w)
-		}, load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression"},
+		"bash": {
+			write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenBashCompletionV2(w, d) },
+			load:  "source <(kubectl-mssql completion bash)",
+		},
+		"zsh": {
+			write: func(r *cobra.Command, w io.Writer, d bool) error {
+				if d {
+					return r.GenZshCompletion(w)
+				}
+				return r.GenZshCompletionNoDesc(w)
+			},
+			load: "source <(kubectl-mssql completion zsh)",
+		},
+		"fish": {
+			write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenFishCompletion(w, d) },
+			load:  "kubectl-mssql completion fish | source",
+		},
+		"powershell": {
+			write: func(r *cobra.Command, w io.Writer, d bool) error {
+				if d {
+					return r.GenPowerShellCompletionWithDesc(w)
+				}
+				return r.GenPowerShellCompletion(w)
+			},
+			load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression",
+		},
 	} {
 		var bare bool
 		child := &cobra.Command{
@@ -134,7 +144,8 @@ func (o *options) run() error {
 	}
 	fmt.Fprintf(o.streams.Out, "%s %s\n", link, state)
 	if !o.onPath(dir) {
-		fmt.Fprintf(o.streams.ErrOut, "%s %s is not on PATH: kubectl will not find the link there\n", o.streams.Mark(iostreams.MarkWarn), dir)
+		fmt.Fprintf(o.streams.ErrOut, "%s %s is not on PATH: kubectl will not find the link there\n",
+			o.streams.Mark(iostreams.MarkWarn), dir)
 	}
 	return nil
 }
@@ -146,7 +157,8 @@ func (o *options) plugin() (string, error) {
 	if !strings.ContainsAny(path, `/\`) {
 		found, err := exec.LookPath(path)
 		if err != nil {
-			return "", exit.With(exit.Usage, "name a directory with --dir, and start the plugin by its path", fmt.Errorf("find the plugin: %w", err))
+			return "", exit.With(exit.Usage, "name a directory with --dir, and start the plugin by its path",
+				fmt.Errorf("find the plugin: %w", err))
 		}
 		path = found
 	}

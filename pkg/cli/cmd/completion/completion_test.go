@@ -76,11 +76,36 @@ func TestInstall_ReplacesItsOwnAndNothingElse(t *testing.T) {
 		want  string
 		code  exit.Code
 	}{
-		"a link to a plugin that is gone": {make: func(l string) error { return os.Symlink("/nowhere/kubectl-mssql", l) }, force: false, want: "replaced", code: 0},
-		"the shim":                        {make: func(l string) error { return os.WriteFile(l, []byte(Shim), 0o755) }, force: false, want: "replaced", code: 0},
-		"somebody's script":               {make: func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, force: false, want: "", code: exit.Refused},
-		"somebody's link":                 {make: func(l string) error { return os.Symlink("/bin/true", l) }, force: false, want: "", code: exit.Refused},
-		"somebody's script, with --force": {make: func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, force: true, want: "replaced", code: 0},
+		"a link to a plugin that is gone": {
+			make:  func(l string) error { return os.Symlink("/nowhere/kubectl-mssql", l) },
+			force: false,
+			want:  "replaced",
+			code:  0,
+		},
+		"the shim": {
+			make:  func(l string) error { return os.WriteFile(l, []byte(Shim), 0o755) },
+			force: false,
+			want:  "replaced",
+			code:  0,
+		},
+		"somebody's script": {
+			make:  func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) },
+			force: false,
+			want:  "",
+			code:  exit.Refused,
+		},
+		"somebody's link": {
+			make:  func(l string) error { return os.Symlink("/bin/true", l) },
+			force: false,
+			want:  "",
+			code:  exit.Refused,
+		},
+		"somebody's script, with --force": {
+			make:  func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) },
+			force: true,
+			want:  "replaced",
+			code:  0,
+		},
 	} {
 		dir, path := plugin(t)
 		if err := tc.make(filepath.Join(dir, LinkName)); err != nil {

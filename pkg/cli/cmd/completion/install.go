@@ -18,7 +18,8 @@ import (
 func Install(dir, plugin string, force bool) (path, state string, err error) {
 	info, err := os.Stat(dir)
 	if err != nil {
-		return "", "", exit.With(exit.Usage, "name an existing directory with --dir", fmt.Errorf("install the link: %w", err))
+		return "", "", exit.With(exit.Usage, "name an existing directory with --dir",
+			fmt.Errorf("install the link: %w", err))
 	}
 	if !info.IsDir() {
 		return "", "", exit.Errorf(exit.Usage, "name a directory with --dir", "%s is not a directory", dir)
@@ -34,7 +35,8 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 		case same(path, plugin):
 			return path, "unchanged", nil
 		case !ours(path) && !force:
-			return "", "", exit.Errorf(exit.Refused, "check it; --force replaces it", "%s already exists and does not belong to the plugin", path)
+			return "", "", exit.Errorf(exit.Refused, "check it; --force replaces it",
+				"%s already exists and does not belong to the plugin", path)
 		}
 		state = "replaced"
 	} else if !errors.Is(err, fs.ErrNotExist) {

@@ -49,7 +49,8 @@ Applications in the cluster need no string if they mount the connection Secret, 
 		},
 	}
 	o.AddTo(cmd)
-	cmd.Flags().BoolVar(&o.external, "external", false, "Use the address outside the cluster, of a Service of type LoadBalancer")
+	cmd.Flags().BoolVar(&o.external, "external", false,
+		"Use the address outside the cluster, of a Service of type LoadBalancer")
 	return cmd
 }
 
@@ -70,7 +71,8 @@ func (o *options) run(ctx context.Context) error {
 		c.Outside(host, port)
 	}
 	if c.Integrated {
-		fmt.Fprintf(o.Streams.ErrOut, "%s not tried: a Windows login needs the Kerberos ticket of its application\n", o.Streams.Mark(iostreams.MarkWarn))
+		fmt.Fprintf(o.Streams.ErrOut, "%s not tried: a Windows login needs the Kerberos ticket of its application\n",
+			o.Streams.Mark(iostreams.MarkWarn))
 		return c.Print(o.Streams, driver)
 	}
 	pod, err := o.try(ctx, c, route)
@@ -92,7 +94,8 @@ func (o *options) try(ctx context.Context, c *connection.Connection, route conne
 		return "", err
 	}
 	if len(pods) == 0 {
-		return "", exit.Errorf(exit.Refused, "see why: "+o.Command("status", o.Name), "Service %s leads to no server now", route.Service)
+		return "", exit.Errorf(exit.Refused, "see why: "+o.Command("status", o.Name),
+			"Service %s leads to no server now", route.Service)
 	}
 	return pods[0], c.Try(ctx, config, pods[0], route.Port)
 }

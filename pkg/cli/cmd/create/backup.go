@@ -26,14 +26,17 @@ func lines[T any](stanza *T) ([]string, error) {
 
 // checkBackup refuses a policy whose Secret or ConfigMap the operator cannot use.
 func (o *options) checkBackup(ctx context.Context, c client.Reader) error {
-	warnings, err := backups.CheckReferences(ctx, c, o.factory.Program(), o.group.Namespace, o.group.Backup.Effective().Store)
+	warnings, err := backups.CheckReferences(
+		ctx, c, o.factory.Program(), o.group.Namespace, o.group.Backup.Effective().Store,
+	)
 	for _, w := range warnings {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), w)
 	}
 	return err
 }
 
-// checkEncryption refuses an operator that would ignore encryption, and warns of what waits for the recovery key. c can be nil.
+// checkEncryption refuses an operator that would ignore encryption, and warns of what waits for the
+// recovery key. c can be nil.
 func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj client.Object) error {
 	spec := server.Of(obj).ServerSpec()
 	if !o.createKey || !o.keepsKey() { // the key of a file is stored as saved
@@ -45,7 +48,9 @@ func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj clie
 	if c == nil || !spec.Encrypts() {
 		return nil
 	}
-	return installation.RequireRequestAPI(ctx, c, obj.GetNamespace(), o.factory.Program(), manifests.RequestAPIEncryption)
+	return installation.RequireRequestAPI(
+		ctx, c, obj.GetNamespace(), o.factory.Program(), manifests.RequestAPIEncryption,
+	)
 }
 
 // hintBackup names the next step toward backups that can be restored.

@@ -102,12 +102,15 @@ func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	fl.IntVar(&o.group.Replicas, "replicas", 3, "Number of replicas with data")
 	fl.IntVar(&o.group.Async, "async", 0, "Number of them that are asynchronous")
 	fl.BoolVar(&o.group.Witness, "witness", false, "Add a configuration-only replica as third vote")
-	fl.BoolVar(&o.group.Contained, "contained", false, "Give the group its own master and msdb, with its logins and jobs; needs SQL Server 2022 or later")
+	fl.BoolVar(&o.group.Contained, "contained", false,
+		"Give the group its own master and msdb, with its logins and jobs; needs SQL Server 2022 or later")
 	fl.BoolVar(&o.group.Readable, "readable", true, "Allow clients to read from secondaries")
 	fl.StringSliceVar(&o.group.Databases, "database", nil, "Database to create in the group; can be repeated")
-	fl.StringSliceVar(&o.group.Preferred, "preferred-primary", nil, "Replica that should be the primary, such as demo-1; can be repeated, most preferred first")
+	fl.StringSliceVar(&o.group.Preferred, "preferred-primary", nil,
+		"Replica that should be the primary, such as demo-1; can be repeated, most preferred first")
 	fl.StringVar(&o.group.Profile, "profile", "Balanced", "Timing of failure detection: Balanced, Fast or Tolerant")
-	fl.StringVar(&o.group.Required, "durability", "Preferred", "What happens without enough secondaries. Preferred: commits continue; Required: they wait")
+	fl.StringVar(&o.group.Required, "durability", "Preferred",
+		"What happens without enough secondaries. Preferred: commits continue; Required: they wait")
 	o.serverFlags(cmd)
 	return cmd
 }
@@ -123,9 +126,13 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
 	o.serverFlags(cmd)
-	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false, "Move to another node if this one is lost; the StorageClass needs the annotation "+v1alpha1.AnnotationDetachFences)
-	cmd.Flags().StringVar(&o.group.Window, "restart-window", "", `Cron schedule in UTC, such as "0 3 * * 6", for restarts that a change needs; by default they begin at once`)
-	cmd.Flags().DurationVar(&o.group.WindowLength, "restart-window-duration", 0, "Time in which such a restart can begin; by default 1h")
+	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false,
+		"Move to another node if this one is lost; the StorageClass needs the annotation "+
+			v1alpha1.AnnotationDetachFences)
+	cmd.Flags().StringVar(&o.group.Window, "restart-window", "",
+		`Cron schedule in UTC, such as "0 3 * * 6", for restarts that a change needs; by default they begin at once`)
+	cmd.Flags().DurationVar(&o.group.WindowLength, "restart-window-duration", 0,
+		"Time in which such a restart can begin; by default 1h")
 	return cmd
 }
 
@@ -135,24 +142,29 @@ func (o *options) serverFlags(cmd *cobra.Command) {
 	fl.BoolVar(&g.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
 	fl.StringVar(&g.Image, "image", "", "Image of SQL Server; by default "+ServerImage)
 	fl.StringVar(&g.PullPolicy, "image-pull-policy", "", "Pull policy of the image: Always, IfNotPresent or Never")
-	fl.StringSliceVar(&g.PullSecrets, "image-pull-secret", nil, "Secret of the same namespace to pull the images of SQL Server and the operator with; can be repeated")
+	fl.StringSliceVar(&g.PullSecrets, "image-pull-secret", nil,
+		"Secret of the same namespace to pull the images of SQL Server and the operator with; can be repeated")
 	fl.StringVar(&g.Edition, "edition", "Developer", "Edition of SQL Server")
 	fl.StringVar(&g.Storage, "storage", "10Gi", "Size of each data volume")
 	fl.StringVar(&g.StorageClass, "storage-class", "", "StorageClass; by default that of the cluster")
 	o.volumes.AddForCreate(fl)
 	fl.StringVar(&g.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
 	fl.StringVar(&g.CPU, "cpu", "250m", "CPU request of each server")
-	fl.StringVar(&g.CPULimit, "cpu-limit", "", "CPU limit of each server; by default none, or at least 2 where a ResourceQuota requires one")
+	fl.StringVar(&g.CPULimit, "cpu-limit", "",
+		"CPU limit of each server; by default none, or at least 2 where a ResourceQuota requires one")
 	fl.StringToStringVar(&g.NodeSelector, "node-selector", nil, "Labels of the nodes that the servers can run on")
-	fl.StringVar(&g.SASecret, "sa-secret", "", "Secret with the password of sa, as NAME or NAME/KEY; created by default")
+	fl.StringVar(&g.SASecret, "sa-secret", "",
+		"Secret with the password of sa, as NAME or NAME/KEY; created by default")
 	o.policy.AddTo(cmd)
 	o.restore.AddTo(cmd)
 	o.flags = fl
 	o.timeoutGiven = func() bool { return fl.Changed("timeout") }
-	fl.StringVar(&o.dryRun, "dry-run", "", "Change nothing. client: print the manifest; server: have the API server validate it")
+	fl.StringVar(&o.dryRun, "dry-run", "",
+		"Change nothing. client: print the manifest; server: have the API server validate it")
 	fl.StringVarP(&o.output, "output", "o", "", "Output format with --dry-run: yaml")
 	fl.BoolVar(&o.wait, "wait", true, "Wait until it is ready")
-	fl.DurationVar(&o.timeout, "timeout", 10*time.Minute, "Time to wait, 0 for no limit, which is the default for a restore; the operator continues after it")
+	fl.DurationVar(&o.timeout, "timeout", 10*time.Minute,
+		"Time to wait, 0 for no limit, which is the default for a restore; the operator continues after it")
 	fl.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
 	fl.BoolVarP(&o.verbose, "verbose", "v", false, "List each database in the plan of a restore")
 }
@@ -168,7 +180,8 @@ func (o *options) validate() error {
 		return usage("start with a letter, then use a-z, 0-9 and -", "%q is not a valid name", g.Name)
 	case len(g.Name) > 13:
 		return usage("choose a name of at most 13 characters",
-			"the name %q is too long: the first server would be %s-0, and SQL Server allows at most 15 characters", g.Name, g.Name)
+			"the name %q is too long: the first server would be %s-0, and SQL Server allows at most 15 characters",
+			g.Name, g.Name)
 	case !g.AcceptEULA:
 		return usage("add --accept-eula after you have read them: https://go.microsoft.com/fwlink/?LinkId=746388",
 			"SQL Server runs only if you accept Microsoft's license terms")
@@ -179,7 +192,10 @@ func (o *options) validate() error {
 	case o.output != "" && o.dryRun == "":
 		return usage("add --dry-run=client", "-o yaml needs --dry-run")
 	}
-	if g.PullPolicy != "" && g.PullPolicy != string(corev1.PullAlways) && g.PullPolicy != string(corev1.PullIfNotPresent) && g.PullPolicy != string(corev1.PullNever) {
+	if g.PullPolicy != "" &&
+		g.PullPolicy != string(corev1.PullAlways) &&
+		g.PullPolicy != string(corev1.PullIfNotPresent) &&
+		g.PullPolicy != string(corev1.PullNever) {
 		return usage("use Always, IfNotPresent or Never", "unknown image pull policy %q", g.PullPolicy)
 	}
 	for flag, v := range map[string]string{"memory": g.Memory, "cpu": g.CPU} {
@@ -203,7 +219,8 @@ func (o *options) validate() error {
 		}
 	}
 	if m := resource.MustParse(g.Memory); m.Cmp(resource.MustParse("2000Mi")) < 0 {
-		return usage("use at least --memory 2000Mi", "SQL Server does not start with less than 2000 MB of memory, --memory is %s", g.Memory)
+		return usage("use at least --memory 2000Mi",
+			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", g.Memory)
 	}
 	if o.instance {
 		return g.validateWindow()
@@ -212,9 +229,11 @@ func (o *options) validate() error {
 	case g.Replicas < 1 || g.Replicas > 9:
 		return usage("choose 1 to 9", "an availability group has 1 to 9 replicas, not %d", g.Replicas)
 	case g.Async < 0 || g.Async >= g.Replicas:
-		return usage("keep at least one synchronous replica", "--async %d leaves no synchronous replica of %d", g.Async, g.Replicas)
+		return usage("keep at least one synchronous replica",
+			"--async %d leaves no synchronous replica of %d", g.Async, g.Replicas)
 	case g.Replicas-g.Async > 5:
-		return usage("make some of them asynchronous with --async", "at most five synchronous replicas, not %d", g.Replicas-g.Async)
+		return usage("make some of them asynchronous with --async",
+			"at most five synchronous replicas, not %d", g.Replicas-g.Async)
 	case g.Witness && g.Replicas-g.Async > 2:
 		return usage("leave out --witness", "a witness is allowed with at most two synchronous replicas (Msg 47108)")
 	case g.Witness && g.Replicas >= 9:
@@ -335,8 +354,8 @@ func (o *options) run(ctx context.Context, name string) error {
 	return nil
 }
 
-// send creates the object. The CRD of release 0.1.0 does not know where readers go without a secondary, that of 0.2.0 lacks
-// spec.rollout, and the group works without both.
+// send creates the object. The CRD of release 0.1.0 does not know where readers go without a secondary, that of 0.2.0
+// lacks spec.rollout, and the group works without both.
 func send(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
 	err := c.Create(ctx, obj, opts...)
 	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
@@ -368,13 +387,21 @@ func kindWord(instance bool) string {
 
 func explain(err error, program cmdline.Program, name string) error {
 	switch {
-	case meta.IsNoMatchError(err) || (apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err) && strings.Contains(err.Error(), "the server could not find the requested resource")):
-		return exit.With(exit.NotFound, "install it first: "+program.In("").Install(), errors.New("the operator is not installed in this cluster"))
+	case meta.IsNoMatchError(err) ||
+		(apierrors.IsNotFound(err) &&
+			!apierrors.IsAlreadyExists(err) &&
+			strings.Contains(err.Error(), "the server could not find the requested resource")):
+		return exit.With(exit.NotFound, "install it first: "+program.In("").Install(),
+			errors.New("the operator is not installed in this cluster"))
 	case apierrors.IsAlreadyExists(err):
 		return exit.With(exit.Conflict, "change it with kubectl edit; to see it: "+program.Command("status", name), err)
-	case apierrors.IsBadRequest(err) && (strings.Contains(err.Error(), `unknown field "spec.backup"`) || strings.Contains(err.Error(), `unknown field "spec.restoreFrom"`)):
+	case apierrors.IsBadRequest(err) &&
+		(strings.Contains(err.Error(), `unknown field "spec.backup"`) ||
+			strings.Contains(err.Error(), `unknown field "spec.restoreFrom"`)):
 		return backups.Unsupported(program)
-	case apierrors.IsBadRequest(err) && (strings.Contains(err.Error(), `unknown field "spec.encryption"`) || strings.Contains(err.Error(), `unknown field "spec.backup.encryption"`)):
+	case apierrors.IsBadRequest(err) &&
+		(strings.Contains(err.Error(), `unknown field "spec.encryption"`) ||
+			strings.Contains(err.Error(), `unknown field "spec.backup.encryption"`)):
 		return backups.CannotEncrypt(program)
 	case apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
 		return exit.With(exit.Usage, "", err)
@@ -396,7 +423,8 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
 	status := o.factory.Program().Command("status", obj.GetName())
-	follow := "the operator continues in the background; to watch: " + o.factory.Program().Command("status", obj.GetName(), "-w")
+	follow := "the operator continues in the background; to watch: " +
+		o.factory.Program().Command("status", obj.GetName(), "-w")
 	last := "waiting for the operator"
 	var images imagepull.Watch
 	for {
@@ -412,9 +440,14 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		reason := shown.Reason
 		conditions := shown.Conditions
 		restore := shown.Restore
-		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil && c.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
-			remove := o.factory.Program().Kubectl("-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName())
-			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove, "%s cannot start: %s", obj.GetName(), c.Message)
+		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil &&
+			c.Reason == v1alpha1.ReasonInvalidSpec &&
+			phase == v1alpha1.PhasePending {
+			remove := o.factory.Program().Kubectl(
+				"-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName(),
+			)
+			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove,
+				"%s cannot start: %s", obj.GetName(), c.Message)
 		}
 		restoring, err := o.restoreStep(restore)
 		if err != nil {
@@ -423,17 +456,23 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		switch {
 		case restoring != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
 			last = restoring
-		case (phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning) && (restore == nil || restore.Phase == v1alpha1.ServerRestoreDone):
+		case (phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning) &&
+			(restore == nil || restore.Phase == v1alpha1.ServerRestoreDone):
 			if restore != nil {
 				o.restored(report, restore)
 			}
-			report.Done("%s is %s after %s", obj.GetName(), strings.ToLower(string(phase)), humanize.Age(clk.Since(begin)))
-			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil && c.Status == metav1.ConditionFalse {
+			report.Done(
+				"%s is %s after %s", obj.GetName(), strings.ToLower(string(phase)), humanize.Age(clk.Since(begin)),
+			)
+			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil &&
+				c.Status == metav1.ConditionFalse {
 				o.warn("it cannot move if its node is lost: %s", c.Message)
 			}
 			return nil
 		case phase == v1alpha1.PhaseStandby:
-			report.Done("%s is a standby of %s after %s; to open it: %s", obj.GetName(), restore.Archive, humanize.Age(clk.Since(begin)), o.factory.Program().Command("cutover", obj.GetName()))
+			report.Done("%s is a standby of %s after %s; to open it: %s",
+				obj.GetName(), restore.Archive, humanize.Age(clk.Since(begin)),
+				o.factory.Program().Command("cutover", obj.GetName()))
 			return nil
 		case phase == v1alpha1.PhaseFailed:
 			report.Fail("%s", reason)
@@ -448,7 +487,9 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		}
 		switch failure, verdict := images.See(imagepull.ServerPods(ctx, c, obj), clk.Now()); verdict {
 		case imagepull.Hopeless:
-			return exit.With(exit.Timeout, failure.ForServer(o.factory.Program(), kindWord(o.instance)+"/"+obj.GetName()), failure)
+			return exit.With(
+				exit.Timeout, failure.ForServer(o.factory.Program(), kindWord(o.instance)+"/"+obj.GetName()), failure,
+			)
 		case imagepull.Retrying:
 			report.Step("%s", failure.Retrying())
 		case imagepull.Fine:

@@ -13,8 +13,19 @@ import (
 
 func valid() *options {
 	return &options{group: groupOptions{
-		serverOptions: serverOptions{Name: "demo", Namespace: "prod", AcceptEULA: true, Edition: "Developer", Storage: "10Gi", Memory: "2Gi", CPU: "250m"},
-		Replicas:      3, Profile: "Balanced", Required: "Preferred", Readable: true,
+		serverOptions: serverOptions{
+			Name:       "demo",
+			Namespace:  "prod",
+			AcceptEULA: true,
+			Edition:    "Developer",
+			Storage:    "10Gi",
+			Memory:     "2Gi",
+			CPU:        "250m",
+		},
+		Replicas: 3,
+		Profile:  "Balanced",
+		Required: "Preferred",
+		Readable: true,
 	}}
 }
 
@@ -24,33 +35,54 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		change func(*options)
 		want   string
 	}{
-		"a name of 14 characters":    {change: func(o *options) { o.group.Name = "abcdefghijklmn" }, want: "at most 15 characters"},
-		"a name with a capital":      {change: func(o *options) { o.group.Name = "Demo" }, want: "not a valid name"},
-		"no license":                 {change: func(o *options) { o.group.AcceptEULA = false }, want: "license terms"},
-		"too little memory":          {change: func(o *options) { o.group.Memory = "1Gi" }, want: "2000 MB"},
-		"a size that is no quantity": {change: func(o *options) { o.group.Storage = "ten" }, want: "must be a quantity"},
-		"a CPU limit that is none":   {change: func(o *options) { o.group.CPULimit = "two" }, want: "--cpu-limit \"two\" is not a quantity"},
-		"a CPU limit below the request": {change: func(o *options) {
-			o.group.CPU = "2"
-			o.group.CPULimit = "1"
-		}, want: "--cpu-limit 1 is less than --cpu 2"},
-		"no replica":                    {change: func(o *options) { o.group.Replicas = 0 }, want: "1 to 9"},
-		"ten replicas":                  {change: func(o *options) { o.group.Replicas = 10 }, want: "1 to 9"},
-		"six synchronous replicas":      {change: func(o *options) { o.group.Replicas = 6 }, want: "five synchronous"},
-		"only asynchronous replicas":    {change: func(o *options) { o.group.Async = 3 }, want: "no synchronous"},
-		"a witness beside three":        {change: func(o *options) { o.group.Witness = true }, want: "47108"},
-		"an unknown profile":            {change: func(o *options) { o.group.Profile = "Quick" }, want: "unknown profile"},
-		"yaml without a dry run":        {change: func(o *options) { o.output = "yaml" }, want: "--dry-run"},
-		"an unknown dry run":            {change: func(o *options) { o.dryRun = "yes" }, want: "--dry-run must be"},
-		"an unknown image pull policy":  {change: func(o *options) { o.group.PullPolicy = "Sometimes" }, want: "pull policy"},
+		"a name of 14 characters": {
+			change: func(o *options) { o.group.Name = "abcdefghijklmn" },
+			want:   "at most 15 characters",
+		},
+		"a name with a capital": {change: func(o *options) { o.group.Name = "Demo" }, want: "not a valid name"},
+		"no license":            {change: func(o *options) { o.group.AcceptEULA = false }, want: "license terms"},
+		"too little memory":     {change: func(o *options) { o.group.Memory = "1Gi" }, want: "2000 MB"},
+		"a size that is no quantity": {
+			change: func(o *options) { o.group.Storage = "ten" },
+			want:   "must be a quantity",
+		},
+		"a CPU limit that is none": {
+			change: func(o *options) { o.group.CPULimit = "two" },
+			want:   "--cpu-limit \"two\" is not a quantity",
+		},
+		"a CPU limit below the request": {
+			change: func(o *options) {
+				o.group.CPU = "2"
+				o.group.CPULimit = "1"
+			},
+			want: "--cpu-limit 1 is less than --cpu 2",
+		},
+		"no replica":                 {change: func(o *options) { o.group.Replicas = 0 }, want: "1 to 9"},
+		"ten replicas":               {change: func(o *options) { o.group.Replicas = 10 }, want: "1 to 9"},
+		"six synchronous replicas":   {change: func(o *options) { o.group.Replicas = 6 }, want: "five synchronous"},
+		"only asynchronous replicas": {change: func(o *options) { o.group.Async = 3 }, want: "no synchronous"},
+		"a witness beside three":     {change: func(o *options) { o.group.Witness = true }, want: "47108"},
+		"an unknown profile": {
+			change: func(o *options) { o.group.Profile = "Quick" },
+			want:   "unknown profile",
+		},
+		"yaml without a dry run": {change: func(o *options) { o.output = "yaml" }, want: "--dry-run"},
+		"an unknown dry run":     {change: func(o *options) { o.dryRun = "yes" }, want: "--dry-run must be"},
+		"an unknown image pull policy": {
+			change: func(o *options) { o.group.PullPolicy = "Sometimes" },
+			want:   "pull policy",
+		},
 		"json, which is not supported":  {change: func(o *options) { o.output = "json" }, want: "unknown output"},
 		"an unknown kind of durability": {change: func(o *options) { o.group.Required = "Best" }, want: "durability"},
 		"a negative number of async":    {change: func(o *options) { o.group.Async = -1 }, want: "no synchronous"},
-		"nine replicas and a witness": {change: func(o *options) {
-			o.group.Replicas = 9
-			o.group.Async = 7
-			o.group.Witness = true
-		}, want: "tenth"},
+		"nine replicas and a witness": {
+			change: func(o *options) {
+				o.group.Replicas = 9
+				o.group.Async = 7
+				o.group.Witness = true
+			},
+			want: "tenth",
+		},
 	} {
 		o := valid()
 		tc.change(o)
@@ -94,7 +126,8 @@ func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 	for _, r := range g.Spec.Replicas {
 		modes = append(modes, string(r.AvailabilityMode))
 	}
-	if got := strings.Join(modes, " "); got != "SynchronousCommit SynchronousCommit AsynchronousCommit ConfigurationOnly" {
+	if got := strings.Join(modes, " "); got != "SynchronousCommit SynchronousCommit AsynchronousCommit "+
+		"ConfigurationOnly" {
 		t.Errorf("modes: %s", got)
 	}
 	if g.Spec.Databases[1].Name != o.group.Databases[1] {

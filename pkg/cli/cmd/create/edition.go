@@ -16,20 +16,25 @@ import (
 )
 
 // editions are the values of spec.edition.
-var editions = strings.Fields("Developer Express Standard Enterprise EnterpriseCore Evaluation Web StandardDeveloper EnterpriseDeveloper")
+var editions = strings.Fields(
+	"Developer Express Standard Enterprise EnterpriseCore Evaluation Web StandardDeveloper EnterpriseDeveloper",
+)
 
 // parseEdition accepts an edition in any case, and spells it as the API does.
 func (o *options) parseEdition() error {
-	i := slices.IndexFunc(editions, func(e string) bool { return strings.EqualFold(e, cmp.Or(o.group.Edition, editions[0])) })
+	i := slices.IndexFunc(editions, func(e string) bool {
+		return strings.EqualFold(e, cmp.Or(o.group.Edition, editions[0]))
+	})
 	if i < 0 { // not quoted: it may be a product key
-		return exit.Errorf(exit.Usage, "use one of "+strings.Join(editions, ", "), "--edition must name an edition of SQL Server")
+		return exit.Errorf(exit.Usage, "use one of "+strings.Join(editions, ", "),
+			"--edition must name an edition of SQL Server")
 	}
 	o.group.Edition = editions[i]
 	return nil
 }
 
-// checkEdition refuses an edition that the image's version does not have, or that cannot run a group. It repeats flags in its
-// hints, so it must follow the checks that keep keys out of them.
+// checkEdition refuses an edition that the image's version does not have, or that cannot run a group. It repeats flags
+// in its hints, so it must follow the checks that keep keys out of them.
 func (o *options) checkEdition() error {
 	g := &o.group
 	version := ag.VersionOfTag(cmp.Or(g.Image, ServerImage))
@@ -43,8 +48,8 @@ func (o *options) checkEdition() error {
 	return nil
 }
 
-// insteadOfGroup returns the commands for an instance that moves with its volumes and for its standby. They have those of the
-// user's flags that an instance takes too.
+// insteadOfGroup returns the commands for an instance that moves with its volumes and for its standby. They have those
+// of the user's flags that an instance takes too.
 func (o *options) insteadOfGroup() string {
 	g, self, known := &o.group, o.factory.Program().In(o.group.Namespace), newInstance(o.factory, o.streams).Flags()
 	moving := []string{g.Name, "--move-on-node-loss"}
@@ -62,8 +67,11 @@ func (o *options) insteadOfGroup() string {
 			standby = append(standby, written(f.Name, f)...)
 		}
 	})
-	lines := []string{"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " + v1alpha1.AnnotationDetachFences + ":",
-		"  " + self.Command("create instance", moving...)}
+	lines := []string{
+		"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " +
+			v1alpha1.AnnotationDetachFences + ":",
+		"  " + self.Command("create instance", moving...),
+	}
 	for _, name := range g.Databases {
 		lines = append(lines, "  "+self.Command("database add", g.Name, name))
 	}

@@ -79,13 +79,25 @@ func (o groupOptions) ReplicaList() []replica {
 		if i == 0 {
 			comment = "the first primary"
 		}
-		list = append(list, replica{Mode: string(v1alpha1.SynchronousCommit), Failover: string(v1alpha1.FailoverAutomatic), Comment: comment})
+		list = append(list, replica{
+			Mode:     string(v1alpha1.SynchronousCommit),
+			Failover: string(v1alpha1.FailoverAutomatic),
+			Comment:  comment,
+		})
 	}
 	for range o.Async {
-		list = append(list, replica{Mode: string(v1alpha1.AsynchronousCommit), Failover: string(v1alpha1.FailoverManual), Comment: "never promoted automatically"})
+		list = append(list, replica{
+			Mode:     string(v1alpha1.AsynchronousCommit),
+			Failover: string(v1alpha1.FailoverManual),
+			Comment:  "never promoted automatically",
+		})
 	}
 	if o.Witness {
-		list = append(list, replica{Mode: string(v1alpha1.ConfigurationOnly), Failover: string(v1alpha1.FailoverManual), Comment: "stores only the configuration: the third vote"})
+		list = append(list, replica{
+			Mode:     string(v1alpha1.ConfigurationOnly),
+			Failover: string(v1alpha1.FailoverManual),
+			Comment:  "stores only the configuration: the third vote",
+		})
 	}
 	return list
 }

@@ -31,9 +31,12 @@ func TestCreate_WarnsOfAClassOnWhichAnInstanceCannotMove(t *testing.T) {
 		flags            string
 		forbidden, warns bool
 	}{
-		"the default class":      {flags: moves, warns: true},
-		"a named class":          {flags: moves + "--storage-class gp2", warns: true},
-		"the log's class":        {flags: moves + "--storage-class gp3 --log-storage 1Gi --log-storage-class gp2", warns: true},
+		"the default class": {flags: moves, warns: true},
+		"a named class":     {flags: moves + "--storage-class gp2", warns: true},
+		"the log's class": {
+			flags: moves + "--storage-class gp3 --log-storage 1Gi --log-storage-class gp2",
+			warns: true,
+		},
 		"a dry run":              {flags: moves + "--dry-run=server", warns: true},
 		"a CSI class":            {flags: moves + "--storage-class gp3 --log-storage 1Gi"},
 		"an instance that waits": {flags: "--storage-class gp2"},

@@ -14,7 +14,10 @@ import (
 // the default name if there is one.
 func (o *options) checkSAPassword(ctx context.Context, c client.Reader) error {
 	g := &o.group
-	secret := client.ObjectKey{Namespace: g.Namespace, Name: cmp.Or(g.saName(), v1alpha1.DefaultSAPasswordSecretName(g.Name))}
+	secret := client.ObjectKey{
+		Namespace: g.Namespace,
+		Name:      cmp.Or(g.saName(), v1alpha1.DefaultSAPasswordSecretName(g.Name)),
+	}
 
 	return connection.CheckPasswordSecret(ctx, c, o.streams, secret, g.saKey())
 }

@@ -53,8 +53,13 @@ func TestCreate_ChecksThePasswordOfSAFirst(t *testing.T) {
 		"another key": {content: marked, arguments: "instance x --sa-secret demo-sa/other"},
 		"no Secret":   {content: marked, arguments: "instance x --sa-secret later"},
 		"ANSI":        {content: saPassword + "\xe4", arguments: "instance demo", code: exit.Usage, says: "UTF-8"},
-		"no mark":     {content: savedtext.UTF16(saPassword, binary.LittleEndian), arguments: "instance demo", code: exit.Usage, says: "zero bytes"},
-		"a blank":     {content: saPassword + " \r\n", arguments: "instance demo", says: "ends with a space"},
+		"no mark": {
+			content:   savedtext.UTF16(saPassword, binary.LittleEndian),
+			arguments: "instance demo",
+			code:      exit.Usage,
+			says:      "zero bytes",
+		},
+		"a blank": {content: saPassword + " \r\n", arguments: "instance demo", says: "ends with a space"},
 	} {
 		code, stderr, created := createWithPassword(t, c.content, c.arguments)
 

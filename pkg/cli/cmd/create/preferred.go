@@ -16,7 +16,8 @@ func (o groupOptions) validatePreferred() error {
 	}
 	for _, name := range o.Preferred {
 		if !slices.Contains(synchronous, name) {
-			return exit.Errorf(exit.Usage, "choose from "+strings.Join(synchronous, ", "), "--preferred-primary must name a synchronous replica, got %q", name)
+			return exit.Errorf(exit.Usage, "choose from "+strings.Join(synchronous, ", "),
+				"--preferred-primary must name a synchronous replica, got %q", name)
 		}
 	}
 	return nil

@@ -26,7 +26,8 @@ func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T
 		t.Fatal(err)
 	}
 	var g v1alpha1.SQLServerAvailabilityGroup
-	if err := yaml.UnmarshalStrict(text, &g); err != nil || !slices.Equal(g.Spec.PreferredPrimaries, o.group.Preferred) {
+	if err := yaml.UnmarshalStrict(text, &g); err != nil ||
+		!slices.Equal(g.Spec.PreferredPrimaries, o.group.Preferred) {
 		t.Errorf("got %v, %v", g.Spec.PreferredPrimaries, err)
 	}
 }

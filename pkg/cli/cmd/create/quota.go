@@ -33,7 +33,9 @@ func (o *options) fitQuota(ctx context.Context, c client.Client) error {
 		g.CPULimit = g.CPU
 	}
 	if !o.quiet {
-		fmt.Fprintf(o.streams.ErrOut, "each server gets a CPU limit of %s, because ResourceQuota %s requires one; --cpu-limit sets another\n", g.CPULimit, quota)
+		fmt.Fprintf(o.streams.ErrOut,
+			"each server gets a CPU limit of %s, because ResourceQuota %s requires one; --cpu-limit sets another\n",
+			g.CPULimit, quota)
 	}
 	return nil
 }

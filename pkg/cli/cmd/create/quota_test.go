@@ -15,11 +15,15 @@ import (
 func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 	t.Parallel()
 	const (
-		quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: {limits.cpu: '8'}}}"
-		other = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: {requests.cpu: '8', limits.memory: 8Gi}}}"
-		class = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: {limits.cpu: '8'}, " +
+		quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: " +
+			"{limits.cpu: '8'}}}"
+		other = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: " +
+			"{requests.cpu: '8', limits.memory: 8Gi}}}"
+		class = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: " +
+			"{limits.cpu: '8'}, " +
 			"scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: In, values: [high]}]}}}"
-		filled = quota + "\n---\n{apiVersion: v1, kind: LimitRange, metadata: {namespace: prod, name: team}, spec: {limits: [{type: Container, default: {cpu: 500m}}]}}"
+		filled = quota + "\n---\n{apiVersion: v1, kind: LimitRange, metadata: {namespace: prod, name: team}, spec: " +
+			"{limits: [{type: Container, default: {cpu: 500m}}]}}"
 	)
 	for name, c := range map[string]struct{ objects, flags, forbidden, want string }{
 		"no quota":                      {objects: "", flags: "", forbidden: "", want: ""},
@@ -42,17 +46,32 @@ func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 			if c.forbidden != "" {
 				a.Forbid("list", c.forbidden)
 			}
-			for kind, resource := range map[string]string{"ag": "sqlserveravailabilitygroups", "instance": "sqlserverinstances"} {
+			for kind, resource := range map[string]string{
+				"ag":       "sqlserveravailabilitygroups",
+				"instance": "sqlserverinstances",
+			} {
 				s, _, _, errOut := iostreams.Test()
-				args := append([]string{"create", kind, "demo", "--accept-eula", "--wait=false", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}, strings.Fields(c.flags)...)
+				args := append([]string{
+					"create",
+					kind,
+					"demo",
+					"--accept-eula",
+					"--wait=false",
+					"--kubeconfig",
+					a.Kubeconfig(t, t.TempDir(), "prod"),
+				}, strings.Fields(c.flags)...)
 				if code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args); code != exit.OK {
 					t.Fatalf("exit %d: %s", code, errOut)
 				}
-				got, _, err := unstructured.NestedString(a.Get(resource, "prod", "demo").Object, "spec", "resources", "limits", "cpu")
+				got, _, err := unstructured.NestedString(
+					a.Get(resource, "prod", "demo").Object, "spec", "resources", "limits", "cpu",
+				)
 				if err != nil || got != c.want {
 					t.Errorf("%s has the CPU limit %q, want %q; %v", kind, got, c.want, err)
 				}
-				if told := strings.Contains(errOut.String(), "ResourceQuota team requires one"); told != (c.want != "" && !strings.Contains(c.flags, "--cpu-limit")) {
+				if told := strings.Contains(errOut.String(),
+					"ResourceQuota team requires one"); told != (c.want != "" &&
+					!strings.Contains(c.flags, "--cpu-limit")) {
 					t.Errorf("the user reads %q", errOut)
 				}
 			}

@@ -43,7 +43,8 @@ func (o *options) readRestoreFlags() (err error) {
 		return nil
 	}
 	if o.key, err = readKey(o.restore.KeyFile); err != nil {
-		return exit.With(exit.Usage, "name the file to which you saved the output of backup key", fmt.Errorf("cannot use --recovery-key-file: %w", err))
+		return exit.With(exit.Usage, "name the file to which you saved the output of backup key",
+			fmt.Errorf("cannot use --recovery-key-file: %w", err))
 	}
 	// The new server continues with this key, so that one key opens its old and its new backups.
 	name := v1alpha1.RecoverySecretName(g.Name)
@@ -53,7 +54,8 @@ func (o *options) readRestoreFlags() (err error) {
 	g.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: name}
 	if o.dryRun == "client" {
 		o.warn("the manifest does not have the recovery key; before you apply it: %s",
-			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE", name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
+			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
+				name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
 	return nil
 }
@@ -80,7 +82,8 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 	if from == nil {
 		return nil
 	}
-	if backups.URL(&from.Store) != backups.URL(o.group.Backup.Effective().Store) || !sameSecret(&from.Store, o.group.Backup.Effective().Store) {
+	if backups.URL(&from.Store) != backups.URL(o.group.Backup.Effective().Store) ||
+		!sameSecret(&from.Store, o.group.Backup.Effective().Store) {
 		warnings, err := backups.CheckReferences(ctx, c, o.factory.Program(), o.group.Namespace, &from.Store)
 		for _, w := range warnings {
 			o.warn("%s", w)
@@ -101,7 +104,8 @@ func sameSecret(a, b *v1alpha1.StoreSpec) bool {
 	return one == two || (one != nil && two != nil && *one == *two)
 }
 
-// findKeySecret reads the Secret that a user has named, or chooses one for the key of a file. No Secret is ever overwritten.
+// findKeySecret reads the Secret that a user has named, or chooses one for the key of a file. No Secret
+// is ever overwritten.
 func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 	ref := o.group.RestoreFrom.RecoveryKeySecretRef
 	if ref == nil {
@@ -119,17 +123,20 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 			o.warn("Secret %s is not checked: you are not allowed to read it", name)
 			return nil
 		case apierrors.IsNotFound(err):
-			return exit.Errorf(exit.NotFound, "use --recovery-key-file", "there is no Secret %s in namespace %s", name, o.group.Namespace)
+			return exit.Errorf(exit.NotFound, "use --recovery-key-file", "there is no Secret %s in namespace %s",
+				name, o.group.Namespace)
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name, err)
 		case o.key == nil && bad != nil:
-			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v", v1alpha1.RecoveryKeyPrivate, name, bad)
+			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v",
+				v1alpha1.RecoveryKeyPrivate, name, bad)
 		case o.key == nil || has.Text() == o.key.Text():
 			o.key = has
 			return nil
 		}
 	}
-	return exit.Errorf(exit.Conflict, "if you do not need it: "+o.factory.Program().Kubectl("delete secret %s -n %s", ref.Name, o.group.Namespace),
+	return exit.Errorf(exit.Conflict,
+		"if you do not need it: "+o.factory.Program().Kubectl("delete secret %s -n %s", ref.Name, o.group.Namespace),
 		"Secret %s has another recovery key", ref.Name)
 }
 
@@ -144,7 +151,8 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	}
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: o.group.Namespace, Name: o.group.RestoreFrom.RecoveryKeySecretRef.Name,
+			Namespace:   o.group.Namespace,
+			Name:        o.group.RestoreFrom.RecoveryKeySecretRef.Name,
 			Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: "true"},
 		},
 		Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(o.key.Text())},
@@ -159,7 +167,9 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 // keepsKey reports whether the new server's backups use the recovery key that the user already has.
 func (o *options) keepsKey() bool {
 	from := o.group.RestoreFrom
-	return from != nil && from.RecoveryKeySecretRef != nil && from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
+	return from != nil &&
+		from.RecoveryKeySecretRef != nil &&
+		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
 }
 
 // restoreStep returns the line of progress while a restore is unfinished, or the error for one that needs a person.
@@ -169,11 +179,15 @@ func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err
 	case r == nil:
 		return "", nil
 	case r.Phase == v1alpha1.ServerRestoreSkipped:
-		return "", exit.Errorf(exit.Conflict, "it starts with the data that it has; to restore all the same, choose another name", "nothing is restored: %s", r.Message)
+		return "", exit.Errorf(exit.Conflict,
+			"it starts with the data that it has; to restore all the same, choose another name",
+			"nothing is restored: %s", r.Message)
 	case r.Reason == v1alpha1.ReasonStandby:
 		return "", nil
 	case r.Reason != v1alpha1.ReasonRestoringServer && r.Reason != v1alpha1.ReasonServerRestored:
-		return "", exit.Errorf(exit.Refused, "the operator keeps checking; to watch: "+self.Command("status", name, "-w"), "%s is not restored: %s", name, r.Message)
+		return "", exit.Errorf(exit.Refused,
+			"the operator keeps checking; to watch: "+self.Command("status", name, "-w"),
+			"%s is not restored: %s", name, r.Message)
 	case r.Phase == v1alpha1.ServerRestoreRunning:
 		return backups.RestoreProgress(r), nil
 	case r.Phase == v1alpha1.ServerRestoreJoining && !o.instance:
@@ -184,7 +198,9 @@ func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err
 
 // restored says what a finished restore has brought back.
 func (o *options) restored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus) {
-	report.Done("restored %s from archive %s to %s", humanize.Count(int(r.RestoredDatabases), "database"), r.Archive, backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
+	report.Done("restored %s from archive %s to %s",
+		humanize.Count(int(r.RestoredDatabases), "database"), r.Archive,
+		backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
 	for _, note := range r.Notes {
 		report.Warn("%s", backups.Printable(note))
 	}

@@ -37,20 +37,32 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case reason == store.ReasonKey, reason == store.ReasonNoBucket, reason == store.ReasonRegion:
-		return exit.With(exit.Of(backups.Explain(err)), "check --restore-from, --restore-region and the Secret in --restore-secret", err)
+		return exit.With(exit.Of(backups.Explain(err)),
+			"check --restore-from, --restore-region and the Secret in --restore-secret", err)
 	case err != nil:
-		o.warn("no plan is shown, because this machine cannot read the store (%v); the server checks everything before it restores", err)
+		o.warn("no plan is shown, because this machine cannot read the store (%v); "+
+			"the server checks everything before it restores", err)
 		return nil
 	}
-	request := serverplan.Request{Namespace: o.group.Namespace, Name: o.group.Name, Key: o.key, Recovery: backup.Recovery{
-		Archive: from.Archive, Server: from.Server, Databases: from.Databases, IgnoredArchive: o.group.IgnoredArchive,
-	}}
-	request.Contained = ag.ContainedIf(o.group.Contained, (&v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
+	request := serverplan.Request{
+		Namespace: o.group.Namespace,
+		Name:      o.group.Name,
+		Key:       o.key,
+		Recovery: backup.Recovery{
+			Archive:        from.Archive,
+			Server:         from.Server,
+			Databases:      from.Databases,
+			IgnoredArchive: o.group.IgnoredArchive,
+		},
+	}
+	request.Contained = ag.ContainedIf(o.group.Contained,
+		(&v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
 	request.At, _ = time.Parse(time.RFC3339, from.PointInTime) // zero if there is none
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		request.Backup = name
 	}
-	plan, objects, err := serverplan.Make(ctx, s, request) // it takes longer with each database, and each request has a deadline
+	// it takes longer with each database, and each request has a deadline
+	plan, objects, err := serverplan.Make(ctx, s, request)
 	if err != nil {
 		return refusal(err)
 	}
@@ -85,7 +97,11 @@ func refusal(err error) error {
 	case !ok:
 		return backups.Explain(err)
 	case r.Newer != "":
-		return exit.Errorf(exit.Refused, fmt.Sprintf("restore that one with --restore-archive %[1]s, or the older one with --restore-ignore-archive %[1]s", r.Newer), "%s", r.Message)
+		return exit.Errorf(exit.Refused,
+			fmt.Sprintf(
+				"restore that one with --restore-archive %[1]s, or the older one with --restore-ignore-archive %[1]s",
+				r.Newer,
+			), "%s", r.Message)
 	case r.Reason == backup.ObstacleArchive, r.Reason == backup.ObstacleDatabase:
 		return exit.Errorf(exit.NotFound, r.Remedy, "%s", r.Message)
 	}
@@ -96,12 +112,14 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	w, now, from := o.streams.ErrOut, o.factory.Clock().Now(), o.group.RestoreFrom
 	download, files := plan.Bytes()
 	fmt.Fprintf(w, "Restore of %s from archive %s in %s\n", o.group.Name, plan.Archive, backups.Describe(&from.Store))
-	fmt.Fprintf(w, "  Moment     %s, %s ago\n", humanize.Stamp(plan.Until, now.Location()), humanize.Age(now.Sub(plan.Until)))
+	fmt.Fprintf(w, "  Moment     %s, %s ago\n",
+		humanize.Stamp(plan.Until, now.Location()), humanize.Age(now.Sub(plan.Until)))
 	more := "   (-v lists them)"
 	if o.verbose {
 		more = ""
 	}
-	fmt.Fprintf(w, "  Databases  %d: %s to download, %s on each server%s\n", len(plan.Databases), humanize.Size(download), humanize.Size(files), more)
+	fmt.Fprintf(w, "  Databases  %d: %s to download, %s on each server%s\n",
+		len(plan.Databases), humanize.Size(download), humanize.Size(files), more)
 	if names := objects.Administrators(); len(names) > 0 {
 		fmt.Fprintf(w, "  Admins     %s\n", backups.Printable(strings.Join(names, ", ")))
 	}
@@ -109,18 +127,23 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	if b := o.group.Backup; b == nil {
 		fmt.Fprintf(w, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
 	} else if b.Managed() {
-		fmt.Fprintf(w, "  Backups    go to a new archive in %s; %s is only read\n", backups.Describe(b.Store), plan.Archive)
+		fmt.Fprintf(w, "  Backups    go to a new archive in %s; %s is only read\n",
+			backups.Describe(b.Store), plan.Archive)
 	}
 	if err := o.printDatabases(plan); err != nil {
 		return err
 	}
 	for _, d := range plan.Databases {
 		if d.Failure != "" {
-			o.warn("%s cannot be restored, so the server will wait for your decision: %s", backups.Printable(d.Name), backups.Printable(d.Failure))
+			o.warn("%s cannot be restored, so the server will wait for your decision: %s",
+				backups.Printable(d.Name), backups.Printable(d.Failure))
 		}
 	}
-	if b := o.group.Backup; b.Managed() && !b.Encrypts() && slices.ContainsFunc(plan.Databases, func(d serverplan.Database) bool { return d.Encrypted }) {
-		o.warn("the source has encrypted backups or TDE; without --encrypt-backups, the new backups are encrypted only by TDE, where a database has it")
+	if b := o.group.Backup; b.Managed() &&
+		!b.Encrypts() &&
+		slices.ContainsFunc(plan.Databases, func(d serverplan.Database) bool { return d.Encrypted }) {
+		o.warn("the source has encrypted backups or TDE; without --encrypt-backups, the new backups are encrypted " +
+			"only by TDE, where a database has it")
 	}
 	if o.key == nil && from.RecoveryKeySecretRef != nil {
 		return nil // the notes assume that there is no key
@@ -153,7 +176,8 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 		return ui.WriteTable(w, []string{"DATABASE", "RESTORED TO", "DOWNLOAD", "SIZE"}, rows)
 	}
 	if len(earlier) > 0 {
-		fmt.Fprintf(w, "  Earlier    these end before that moment, as idle databases do: %s\n", serverplan.Some(earlier))
+		fmt.Fprintf(w, "  Earlier    these end before that moment, as idle databases do: %s\n",
+			serverplan.Some(earlier))
 	}
 	return nil
 }
@@ -173,5 +197,7 @@ func (o *options) objectsText(objects serverplan.Objects) string {
 	if objects.Jobs > 0 && from.Jobs != v1alpha1.JobsEnabled {
 		jobs += " (disabled)"
 	}
-	return fmt.Sprintf("%s, %s, %s", humanize.Count(logins, "login"), jobs, humanize.Count(objects.Certificates, "certificate"))
+	return fmt.Sprintf(
+		"%s, %s, %s", humanize.Count(logins, "login"), jobs, humanize.Count(objects.Certificates, "certificate"),
+	)
 }

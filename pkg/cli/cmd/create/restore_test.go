@@ -59,7 +59,11 @@ func keyFile(t *testing.T) (*age.X25519Identity, string) {
 }
 
 func secret(name string, data map[string][]byte) *corev1.Secret {
-	return &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}, Data: data}
+	return &corev1.Secret{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name},
+		Data:       data,
+	}
 }
 
 func newRuin(t *testing.T) ruin {
@@ -71,19 +75,42 @@ func newRuin(t *testing.T) ruin {
 	at := backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: server.URL, Region: "us-east-1"}}
 	s, err := cloud.Open(at, backup.Credentials{For: at, AccessKeyID: "id", SecretAccessKey: "hush"})
 	must(t, err)
-	r := ruin{t: t, API: clitest.Start(t), flags: " --restore-from s3://sql --restore-region us-east-1 --restore-secret keys --restore-endpoint " + server.URL}
+	r := ruin{
+		t:   t,
+		API: clitest.Start(t),
+		flags: " --restore-from s3://sql --restore-region us-east-1 --restore-secret keys --restore-endpoint " +
+			server.URL,
+	}
 	r.key, r.keyFile = keyFile(t)
 	for id, old := range map[string]time.Duration{"demo-older1": 72 * time.Hour, "demo-newer1": 24 * time.Hour} {
 		start := time.Now().Add(-old - time.Minute)
-		a, err := archivetest.Fill(t.Context(), s, archivetest.Shape{ID: id, Start: start, Days: 1, Databases: 2, LogInterval: 12 * time.Hour}, 2)
+		a, err := archivetest.Fill(t.Context(), s, archivetest.Shape{
+			ID:          id,
+			Start:       start,
+			Days:        1,
+			Databases:   2,
+			LogInterval: 12 * time.Hour,
+		}, 2)
 		must(t, err)
-		data, err := serverset.Encode(serverset.Set{Recipient: r.key.Recipient().String(), Logins: []ag.Login{{Name: "web", Kind: ag.LoginSQL, Roles: []string{"ops"}},
-			{Name: "ops", Kind: ag.LoginRole, Permissions: []ag.ServerPermission{{State: "GRANT", Name: "CONTROL SERVER"}}}}}, serverset.Secrets{Jobs: []ag.Job{{}}})
+		data, err := serverset.Encode(serverset.Set{
+			Recipient: r.key.Recipient().String(),
+			Logins: []ag.Login{
+				{Name: "web", Kind: ag.LoginSQL, Roles: []string{"ops"}},
+				{
+					Name:        "ops",
+					Kind:        ag.LoginRole,
+					Permissions: []ag.ServerPermission{{State: "GRANT", Name: "CONTROL SERVER"}},
+				},
+			},
+		}, serverset.Secrets{Jobs: []ag.Job{{}}})
 		must(t, err)
 		_, err = a.PutServer(t.Context(), start, data)
 		must(t, err)
 	}
-	r.Add(t, secret("keys", map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}))
+	r.Add(t, secret("keys", map[string][]byte{
+		backup.KeyAccessKeyID:     []byte("id"),
+		backup.KeySecretAccessKey: []byte("hush"),
+	}))
 	return r
 }
 
@@ -104,7 +131,9 @@ func (r ruin) create(args string, code exit.Code, says ...string) string {
 	}
 	r.t.Log(text)
 	for _, want := range says {
-		if exit.Of(err) != code || !strings.Contains(text, want) || strings.Contains(text, "AGE-SECRET-KEY-1"+r.key.String()[16:]) {
+		if exit.Of(err) != code ||
+			!strings.Contains(text, want) ||
+			strings.Contains(text, "AGE-SECRET-KEY-1"+r.key.String()[16:]) {
 			r.t.Errorf("%s: got exit code %d, want %d and %q", args, exit.Of(err), code, want)
 		}
 	}
@@ -115,10 +144,12 @@ func TestRestore_CatchesMistakesBeforeAnythingIsCreated(t *testing.T) {
 	t.Parallel()
 	r := newRuin(t)
 	_, other := keyFile(t)
-	r.create("--recovery-key-file "+other, exit.Refused, "does not open archive demo-newer1", r.key.Recipient().String())
+	r.create("--recovery-key-file "+other, exit.Refused, "does not open archive demo-newer1",
+		r.key.Recipient().String())
 	r.create("--recovery-key-file "+r.key.String(), exit.Usage, "no such file")
 	r.create("--restore-archive demo-typo", exit.NotFound, "demo-newer1 (data/demo")
-	r.create("--restore-archive demo-older1", exit.Refused, "--restore-archive demo-newer1", "--restore-ignore-archive demo-newer1")
+	r.create("--restore-archive demo-older1", exit.Refused, "--restore-archive demo-newer1",
+		"--restore-ignore-archive demo-newer1")
 	r.create("--restore-at 2999-01-01T00:00Z", exit.Usage, "in the future")
 	r.create("--restore-archive demo-newer1 --restore-at 2001-01-01T00:00Z", exit.Refused, "before the first backup")
 	r.create("--restore-database typo", exit.NotFound, "it has db0, db1")
@@ -146,10 +177,15 @@ func (r ruin) answers(status string) {
 func TestRestore_ShowsThePlanStoresTheKeyAndWaits(t *testing.T) {
 	t.Parallel()
 	r := newRuin(t)
-	r.answers(`{phase: Healthy, restore: {phase: Done, reason: ServerRestored, archive: demo-newer1, restoredDatabases: 2, notes: [a note]}}`)
+	r.answers(
+		`{phase: Healthy, restore: {phase: Done, reason: ServerRestored, archive: demo-newer1, restoredDatabases: 2, notes: [a note]}}`,
+	)
 	r.create("--recovery-key-file "+r.keyFile+" --backup-store s3://sql --backup-secret keys -v", exit.OK,
-		"from archive demo-newer1", "1 login, 1 job (disabled)", "Admins     web\n", "db1 ", "secret/demo-recovery created", "restored 2 databases", "a note", "demo is healthy")
-	name, _, _ := unstructured.NestedString(r.Get(groups, "data", "demo").Object, "spec", "restoreFrom", "recoveryKeySecretRef", "name")
+		"from archive demo-newer1", "1 login, 1 job (disabled)",
+		"Admins     web\n", "db1 ", "secret/demo-recovery created", "restored 2 databases", "a note", "demo is healthy")
+	name, _, _ := unstructured.NestedString(
+		r.Get(groups, "data", "demo").Object, "spec", "restoreFrom", "recoveryKeySecretRef", "name",
+	)
 	if r.Get("secrets", "data", name) == nil {
 		t.Errorf("the group names Secret %q", name)
 	}
@@ -161,7 +197,8 @@ func TestRestore_KeepsAnotherKeyAndStopsForAPerson(t *testing.T) {
 	other, _ := keyFile(t)
 	r.Add(t, secret("demo-recovery", map[string][]byte{"key": []byte(other.String())}))
 	r.answers(`{phase: Pending, restore: {phase: Running, reason: RestoreIncomplete, message: but not db0}}`)
-	r.create("--recovery-key-file "+r.keyFile+" --backup-store s3://sql --backup-secret keys", exit.Refused, "secret/demo-restore-key created", "but not db0")
+	r.create("--recovery-key-file "+r.keyFile+" --backup-store s3://sql --backup-secret keys",
+		exit.Refused, "secret/demo-restore-key created", "but not db0")
 }
 
 func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
@@ -169,20 +206,28 @@ func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 	r := newRuin(t)
 	const flags = " --backup-store s3://sql --backup-secret keys --encrypt-backups --dry-run=server -o yaml"
 	r.create("--restore-follow"+flags, exit.OK, "NO BACKUPS", "encryption: true")
-	if text := r.create("--recovery-key-file "+r.keyFile+flags, exit.OK, "encryption: true"); strings.Contains(text, "NO BACKUPS") {
+	if text := r.create(
+		"--recovery-key-file "+r.keyFile+flags, exit.OK, "encryption: true",
+	); strings.Contains(text, "NO BACKUPS") {
 		t.Error("it asks to save the key that came from a file")
 	}
 }
 
 func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ source, own, warns bool }{{source: true, own: false, warns: true}, {source: true, own: true, warns: false}, {source: false, own: false, warns: false}} {
+	for _, c := range []struct{ source, own, warns bool }{
+		{source: true, own: false, warns: true},
+		{source: true, own: true, warns: false},
+		{source: false, own: false, warns: false},
+	} {
 		streams, _, _, errOut := iostreams.Test()
 		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
 		at := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
 		o.group.Backup = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}
 		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: at}
-		must(t, o.printPlan(serverplan.Plan{Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}}}, serverplan.Objects{}))
+		must(t, o.printPlan(serverplan.Plan{
+			Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}},
+		}, serverplan.Objects{}))
 		if strings.Contains(errOut.String(), "--encrypt-backups") != c.warns {
 			t.Errorf("%+v: %s", c, errOut)
 		}
@@ -198,11 +243,23 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 	plan.Databases[25].Until, plan.Databases[26].Failure = plan.Until.Add(-time.Hour), "a backup is damaged"
 	for _, verbose := range []bool{false, true} {
 		streams, _, _, errOut := iostreams.Test()
-		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams, verbose: verbose}
-		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
+		o := &options{
+			factory: factory.New(genericclioptions.NewConfigFlags(true), "m"),
+			streams: streams,
+			verbose: verbose,
+		}
+		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{
+			Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
+		}
 		must(t, o.printPlan(plan, serverplan.Objects{}))
 		text := errOut.String()
-		for part, want := range map[string]bool{"db25": true, "db26 cannot be restored": true, "hr is not restored": true, "db29": verbose, "-v lists": !verbose} {
+		for part, want := range map[string]bool{
+			"db25":                    true,
+			"db26 cannot be restored": true,
+			"hr is not restored":      true,
+			"db29":                    verbose,
+			"-v lists":                !verbose,
+		} {
 			if strings.Contains(text, part) != want || (!verbose && iostreams.Rows(text, 120) > 10) {
 				t.Errorf("-v is %v; want %q: %v, in\n%s", verbose, part, want, text)
 			}
@@ -223,27 +280,39 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 		t.Errorf("got %+v from %+v", s.Backup, s.RestoreFrom)
 	}
 	s = spec("--backup-secret writer")
-	if s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" || s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
+	if s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" ||
+		s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
 		t.Errorf("got %+v from %+v", s.Backup.Store.S3, s.RestoreFrom.Store.S3)
 	}
-	r.create("--backup-same-store --dry-run=server --encrypt-backups --recovery-key-file "+r.keyFile+" -o yaml", exit.OK,
-		"Backups    go to a new archive in s3://sql", "demo-newer1 is only read", "name: demo-recovery", "encryption: true")
-	for _, flag := range []string{"store=s3://other", "endpoint=https://s3.example.com", "region=eu-west-1", "addressing-style=Path", "ca-configmap=ca"} {
+	r.create("--backup-same-store --dry-run=server --encrypt-backups --recovery-key-file "+r.keyFile+" -o yaml",
+		exit.OK,
+		"Backups    go to a new archive in s3://sql",
+		"demo-newer1 is only read", "name: demo-recovery", "encryption: true")
+	for _, flag := range []string{
+		"store=s3://other", "endpoint=https://s3.example.com", "region=eu-west-1", "addressing-style=Path",
+		"ca-configmap=ca",
+	} {
 		name, _, _ := strings.Cut(flag, "=")
-		r.create("--backup-same-store --backup-"+flag, exit.Usage, "--backup-same-store must not be combined with --backup-"+name)
+		r.create("--backup-same-store --backup-"+flag, exit.Usage,
+			"--backup-same-store must not be combined with --backup-"+name)
 	}
-	r.create("--backup-same-store --backup-mode External", exit.Usage, "--backup-same-store has no effect with the backup mode External")
-	r.create("--backup-same-store --restore-secret demo-recovery", exit.Usage, "the operator writes Secret demo-recovery itself")
-	r.create("--backup-same-store=false --dry-run=server", exit.OK, "Backups    none; to back up to this store, add --backup-same-store")
+	r.create("--backup-same-store --backup-mode External", exit.Usage,
+		"--backup-same-store has no effect with the backup mode External")
+	r.create("--backup-same-store --restore-secret demo-recovery", exit.Usage,
+		"the operator writes Secret demo-recovery itself")
+	r.create("--backup-same-store=false --dry-run=server", exit.OK,
+		"Backups    none; to back up to this store, add --backup-same-store")
 	r.flags = " --restore-from https://acme.blob.core.windows.net/sql/prod"
 	s = spec("")
 	if !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) {
 		t.Errorf("got %+v", s.Backup.Store)
 	}
-	if text := r.create("--backup-same-store --edition Standard --dry-run=client", exit.Unexpected, "--backup-store=https://acme"); strings.Contains(text, "--backup-same-store") {
+	if text := r.create("--backup-same-store --edition Standard --dry-run=client",
+		exit.Unexpected, "--backup-store=https://acme"); strings.Contains(text, "--backup-same-store") {
 		t.Error("the commands for an instance contradict themselves")
 	}
-	r.create("--backup-same-store --restore-region eu-west-1", exit.Usage, "--restore-region and --restore-addressing-style are for S3")
+	r.create("--backup-same-store --restore-region eu-west-1", exit.Usage,
+		"--restore-region and --restore-addressing-style are for S3")
 	r.flags = ""
 	r.create("--backup-same-store", exit.Usage, "--backup-same-store needs --restore-from")
 }
@@ -251,5 +320,7 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 func TestRestore_WithoutBackupsNamesItsStoreInTheHint(t *testing.T) {
 	t.Parallel()
 	r := newRuin(t)
-	r.create("--wait=false", exit.OK, "backup configure demo --backup-store s3://sql --backup-endpoint http://127.0.0.1:", "--backup-region us-east-1 --backup-secret keys -n data")
+	r.create("--wait=false", exit.OK,
+		"backup configure demo --backup-store s3://sql --backup-endpoint http://127.0.0.1:",
+		"--backup-region us-east-1 --backup-secret keys -n data")
 }

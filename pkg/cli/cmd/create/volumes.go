@@ -34,14 +34,19 @@ func (o *options) parseVolumes() error {
 		case w.Size == nil:
 			return exit.Errorf(exit.Usage, "add --"+w.Kind.SizeFlag()+" SIZE", "the %s volume needs a size", w.Kind)
 		case w.Size.Cmp(resource.MustParse("1Gi")) < 0:
-			return exit.Errorf(exit.Usage, "use at least --"+w.Kind.SizeFlag()+" 1Gi", "the %s volume cannot be as small as %s", w.Kind, w.Size)
+			return exit.Errorf(exit.Usage, "use at least --"+w.Kind.SizeFlag()+" 1Gi",
+				"the %s volume cannot be as small as %s", w.Kind, w.Size)
 		case w.Kind == v1alpha1.VolumeData:
 			g.Storage = w.Size.String()
 			g.MaxStorage = w.MaxSize
 		default:
 			g.Volumes = append(g.Volumes, w)
 		}
-		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{Kind: w.Kind, Size: *w.Size, MaxSize: w.MaxSize}); err != nil {
+		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{
+			Kind:    w.Kind,
+			Size:    *w.Size,
+			MaxSize: w.MaxSize,
+		}); err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,9 @@ import (
 func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	t.Parallel()
 	group := func(conditions ...metav1.Condition) *v1alpha1.SQLServerAvailabilityGroup {
-		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"}}
+		g := &v1alpha1.SQLServerAvailabilityGroup{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"},
+		}
 		g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 		g.Status.Phase = v1alpha1.PhasePending
 		g.Status.Conditions = conditions
@@ -28,16 +30,30 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	}
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo-0", Labels: map[string]string{v1alpha1.LabelInstance: "demo"},
-			OwnerReferences: []metav1.OwnerReference{{UID: "uid", Controller: ptr.To(true)}}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:       "sales",
+			Name:            "demo-0",
+			Labels:          map[string]string{v1alpha1.LabelInstance: "demo"},
+			OwnerReferences: []metav1.OwnerReference{{UID: "uid", Controller: ptr.To(true)}},
+		},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
-			{Image: "example.com/server:typo", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"}}},
+			{
+				Image: "example.com/server:typo",
+				State: corev1.ContainerState{
+					Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"},
+				},
+			},
 		}},
 	}
 	for want, objects := range map[string][]runtime.Object{
 		"example.com/server:typo: manifest unknown | correct the value of --image": {group(), pod},
 		"no groups | remove it before you create it again: kubectl -n sales delete": {
-			group(metav1.Condition{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInvalidSpec, Message: "Web has no groups"}),
+			group(metav1.Condition{
+				Type:    v1alpha1.ConditionConfigured,
+				Status:  metav1.ConditionFalse,
+				Reason:  v1alpha1.ReasonInvalidSpec,
+				Message: "Web has no groups",
+			}),
 		},
 	} {
 		a := clitest.Start(t)
@@ -61,7 +77,12 @@ func TestWait_SaysThatAnInstanceCannotMove(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "ledger"}}
 	i.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
 	i.Status.Phase = v1alpha1.PhaseRunning
-	i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMoveReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonMoveBlocked, Message: "the volume is local"}}
+	i.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionMoveReady,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonMoveBlocked,
+		Message: "the volume is local",
+	}}
 	a := clitest.Start(t)
 	a.Add(t, i)
 	flags := genericclioptions.NewConfigFlags(true)
@@ -72,7 +93,8 @@ func TestWait_SaysThatAnInstanceCannotMove(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err = o.waitUp(t.Context(), c, i); err != nil || !strings.Contains(errOut.String(), "cannot move if its node is lost: the volume is local") {
+	if err = o.waitUp(t.Context(), c, i); err != nil ||
+		!strings.Contains(errOut.String(), "cannot move if its node is lost: the volume is local") {
 		t.Errorf("got %v: %s", err, errOut)
 	}
 }

@@ -31,7 +31,9 @@ func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 			if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%+v: %v", c, err)
 			}
-		} else if _, i, unwritten := o.group.instanceManifest(); err != nil || unwritten != nil || *i.Spec.RestartWindow != (v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: c.seconds}) {
+		} else if _, i, unwritten := o.group.instanceManifest(); err != nil ||
+			unwritten != nil ||
+			*i.Spec.RestartWindow != (v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: c.seconds}) {
 			t.Errorf("%+v: %v, %v, %+v", c, err, unwritten, i)
 		}
 	}

@@ -1,7 +1,7 @@
 // Package cutover has the verbs cutover, which opens a standby, and reopen, which undoes the closing of its source.
 //
-// The plugin is the only link between the two clusters, and it remembers nothing: the annotation of the source and the status of the
-// standby say which step is next.
+// The plugin is the only link between the two clusters, and it remembers nothing: the annotation of the source and the
+// status of the standby say which step is next.
 package cutover
 
 import (
@@ -52,9 +52,11 @@ If the command is interrupted, run it again; it continues where it stopped.`,
 	o.AddTo(cmd, 30*time.Minute)
 	fl := cmd.Flags()
 	fl.StringVar(&o.sourceContext, "source-context", "", "Context of the kubeconfig in which the source runs")
-	fl.StringVar(&o.sourceNamespace, "source-namespace", "", "Namespace of the source; by default the one that its archive names")
+	fl.StringVar(&o.sourceNamespace, "source-namespace", "",
+		"Namespace of the source; by default the one that its archive names")
 	fl.StringVar(&o.sourceName, "source-name", "", "Name of the source; by default the one that its archive names")
-	fl.BoolVar(&o.allowDataLoss, "allow-data-loss", false, "Open without the source, and lose what it has committed since its last backups")
+	fl.BoolVar(&o.allowDataLoss, "allow-data-loss", false,
+		"Open without the source, and lose what it has committed since its last backups")
 	fl.StringArrayVar(&o.without, "without", nil, "Database to give up, because it cannot be opened; can be repeated")
 	return cmd
 }
@@ -62,9 +64,11 @@ If the command is interrupted, run it again; it continues where it stopped.`,
 func (o *options) run(ctx context.Context, r *change.Result) error {
 	switch {
 	case o.allowDataLoss && o.sourceContext != "":
-		return exit.Errorf(exit.Usage, "leave one out", "--source-context loses no data, and --allow-data-loss is for a source that cannot be reached")
+		return exit.Errorf(exit.Usage, "leave one out",
+			"--source-context loses no data, and --allow-data-loss is for a source that cannot be reached")
 	case o.sourceContext == "" && o.sourceNamespace+o.sourceName != "":
-		return exit.Errorf(exit.Usage, "add --source-context", "--source-namespace and --source-name need the context of the source")
+		return exit.Errorf(exit.Usage, "add --source-context",
+			"--source-namespace and --source-name need the context of the source")
 	}
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -86,7 +90,8 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 		return o.forced(ctx, r)
 	}
 	return exit.Errorf(exit.Refused,
-		"if the source still runs: "+o.Command("cutover", o.Name, "--source-context", "CONTEXT")+"; if it is lost: "+o.Command("cutover", o.Name, "--allow-data-loss"),
+		"if the source still runs: "+o.Command("cutover", o.Name, "--source-context", "CONTEXT")+"; if it is lost: "+
+			o.Command("cutover", o.Name, "--allow-data-loss"),
 		"%s has the data of %s; the source may have committed more since", o.Name, o.moment(s.Restore.RestoredTo))
 }
 
@@ -95,7 +100,9 @@ func (o *options) checkStandby(s backups.Server) error {
 	status := "see " + o.Command("status", o.Name)
 	switch {
 	case !v1alpha1.Following(s.Spec.RestoreFrom, s.Restore):
-		return exit.Errorf(exit.Refused, "a standby is created with spec.restoreFrom.follow, or with create --restore-follow", "%s is not a standby", o.Name)
+		return exit.Errorf(exit.Refused,
+			"a standby is created with spec.restoreFrom.follow, or with create --restore-follow",
+			"%s is not a standby", o.Name)
 	case s.Restore == nil || s.Restore.Standby == nil:
 		return exit.Errorf(exit.Refused, status, "%s has not restored anything yet", o.Name)
 	}
@@ -109,7 +116,8 @@ func (o *options) checkStandby(s backups.Server) error {
 	for _, d := range all {
 		if d.State != string(backup.DatabaseRestored) && !slices.Contains(o.without, d.Name) {
 			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+status,
-				"database %s cannot be opened yet: %s", backups.Printable(d.Name), backups.Printable(cmp.Or(d.Message, "its restore has not begun")))
+				"database %s cannot be opened yet: %s",
+				backups.Printable(d.Name), backups.Printable(cmp.Or(d.Message, "its restore has not begun")))
 		}
 	}
 	return nil
@@ -152,7 +160,13 @@ func (o *options) opened(ctx context.Context, r *change.Result) error {
 
 func (o *options) request(closure string, hold bool) v1alpha1.Request {
 	return v1alpha1.Request{
-		Kind: v1alpha1.RequestCutover, AllowDataLoss: o.allowDataLoss,
-		Cutover: &v1alpha1.CutoverRequest{UID: string(backups.Of(&o.Call).GetUID()), Closure: closure, Hold: hold, Without: o.without},
+		Kind:          v1alpha1.RequestCutover,
+		AllowDataLoss: o.allowDataLoss,
+		Cutover: &v1alpha1.CutoverRequest{
+			UID:     string(backups.Of(&o.Call).GetUID()),
+			Closure: closure,
+			Hold:    hold,
+			Without: o.without,
+		},
 	}
 }

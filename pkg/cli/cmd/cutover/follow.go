@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// waitsFor says what keeps a standby from opening for a request, or returns "". The error is for a request that was replaced.
+// waitsFor says what keeps a standby from opening for a request, or returns "". The error is for a
+// request that was replaced.
 func waitsFor(s backups.Server, id string) (string, error) {
 	if q := server.Request(s); q == nil || q.ID != id {
 		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced", id)
@@ -39,7 +40,9 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 			t.Step("%s", cmp.Or(why, "opening the databases"))
 			return false, err
 		case restore.Reason == v1alpha1.ReasonRestoreIncomplete, restore.Reason == v1alpha1.ReasonServerRestoreBlocked:
-			return true, exit.Errorf(exit.Unexpected, "see "+o.Command("status", o.Name), "%s stays closed: %s", o.Name, restore.Message)
+			return true, exit.Errorf(
+				exit.Unexpected, "see "+o.Command("status", o.Name), "%s stays closed: %s", o.Name, restore.Message,
+			)
 		case !o.Wait:
 			r.Result = change.ResultRunning
 			t.Done("the databases are opening; the operator continues in the background")
@@ -49,9 +52,12 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 			return false, nil
 		}
 		if restore.Standby.Closure != "" {
-			t.Done("recovered %s with the last backups of the source", humanize.Count(int(restore.RestoredDatabases), "database"))
+			t.Done("recovered %s with the last backups of the source",
+				humanize.Count(int(restore.RestoredDatabases), "database"))
 		} else {
-			t.Done("recovered %s with the data of %s", humanize.Count(int(restore.RestoredDatabases), "database"), backups.InZone(restore.RestoredTo, o.Factory.Clock().Now()))
+			t.Done("recovered %s with the data of %s",
+				humanize.Count(int(restore.RestoredDatabases), "database"),
+				backups.InZone(restore.RestoredTo, o.Factory.Clock().Now()))
 		}
 		if !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
 			t.Step("waiting for %s to accept clients", o.Name)

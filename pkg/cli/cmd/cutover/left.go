@@ -39,7 +39,9 @@ func (h *handover) leftBehind(ctx context.Context) loss {
 	chosen := standby.Spec.RestoreFrom.Databases
 	for _, name := range names {
 		followed := len(chosen) == 0 || slices.Contains(chosen, name) ||
-			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == name })
+			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool {
+				return d.Name == name
+			})
 		if !followed || slices.ContainsFunc(excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
 			left = append(left, name)
 		}

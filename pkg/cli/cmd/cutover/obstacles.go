@@ -18,14 +18,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// canFinish refuses to close a source from which the standby would not get its last backups. unsure is true if the source's
-// primary has not told all that could prevent them.
+// canFinish refuses to close a source from which the standby would not get its last backups. unsure is true if the
+// source's primary has not told all that could prevent them.
 func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	if h.closure.Stage != "" {
 		return false, nil
 	}
 	if h.operatorSilent(ctx) {
-		return false, exit.Errorf(exit.Refused, "see "+h.source.Command("check"), "the source was not closed: there is no heartbeat from its operator, which has to close its Services")
+		return false, exit.Errorf(exit.Refused, "see "+h.source.Command("check"),
+			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
 	}
 	managers, err := backups.Managers(h.source)
 	if err != nil {
@@ -42,20 +43,24 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	}
 	for _, p := range s.Obstacles {
 		if hint := h.wayAround(p); hint != "" {
-			return false, exit.Errorf(exit.Refused, hint, "the source was not closed, because it cannot take its last backups: %s", backups.Printable(p.Message))
+			return false, exit.Errorf(exit.Refused, hint,
+				"the source was not closed, because it cannot take its last backups: %s", backups.Printable(p.Message))
 		}
 	}
 	return older || !s.Known || len(s.Obstacles) >= backup.MaxProblems, nil
 }
 
-// operatorSilent reports whether no operator in the source's cluster is active. If none is found, it looks in the default namespace.
+// operatorSilent reports whether no operator in the source's cluster is active. If none is found, it
+// looks in the default namespace.
 func (h *handover) operatorSilent(ctx context.Context) bool {
 	silent := func(namespace string) bool {
 		lock, err := cluster.ReadLeaderLease(ctx, h.source.Client, namespace, h.source.Factory)
 		return err == nil && lock.Silent()
 	}
 	var all appsv1.DeploymentList
-	if err := h.source.Client.List(ctx, &all, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil || len(all.Items) == 0 {
+	if err := h.source.Client.List(ctx, &all, client.MatchingLabels{
+		manifests.LabelPart: manifests.LabelPartValue,
+	}); err != nil || len(all.Items) == 0 {
 		return silent(manifests.DefaultNamespace)
 	}
 	return !slices.ContainsFunc(all.Items, func(d appsv1.Deployment) bool { return !silent(d.Namespace) })
@@ -68,10 +73,12 @@ func (h *handover) wayAround(p backup.Problem) string {
 	case p.Database == "":
 		return "see " + status
 	case p.Severity != backup.SeverityNote:
-		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " + status
+		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
+			status
 	}
 	r := backups.Of(&h.Call).Restore
-	followed := len(r.Databases) < int(r.TotalDatabases) || slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == p.Database })
+	followed := len(r.Databases) < int(r.TotalDatabases) ||
+		slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == p.Database })
 	if !followed || slices.Contains(h.without, p.Database) {
 		return ""
 	}

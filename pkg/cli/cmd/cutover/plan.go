@@ -26,8 +26,13 @@ func (o *options) moment(text string) string {
 func (o *options) forcedPlan() *change.Plan {
 	s := backups.Of(&o.Call)
 	source := cmp.Or(s.Restore.Standby.Source, "the source")
-	p := &change.Plan{Title: fmt.Sprintf("Open the standby %s/%s without its source", o.Namespace, o.Name), Level: change.Loss, Word: o.Name}
-	p.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it", source, o.moment(s.Restore.RestoredTo))
+	p := &change.Plan{
+		Title: fmt.Sprintf("Open the standby %s/%s without its source", o.Namespace, o.Name),
+		Level: change.Loss,
+		Word:  o.Name,
+	}
+	p.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
+		source, o.moment(s.Restore.RestoredTo))
 	now := o.Factory.Clock().Now()
 	var earlier []string
 	for _, d := range s.Restore.Databases {
@@ -37,12 +42,15 @@ func (o *options) forcedPlan() *change.Plan {
 		}
 	}
 	if len(earlier) > 0 {
-		p.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s", serverplan.Some(earlier))
+		p.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
+			serverplan.Some(earlier))
 	}
 	if s.Restore.Reason != v1alpha1.ReasonStandby {
 		p.Add("state", "%s", backups.Printable(s.Restore.Message))
 	}
-	p.Add("source", "nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it", source)
+	p.Add("source",
+		"nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it",
+		source)
 	o.addCommon(p, s)
 	p.Add("undo", "none: an open database takes no more backups of the source")
 	return p
@@ -51,19 +59,31 @@ func (o *options) forcedPlan() *change.Plan {
 func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
 	s := backups.Of(&o.Call)
 	name := source.Namespace + "/" + source.Name
-	p := &change.Plan{Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", name, o.sourceContext, o.Namespace, o.Name), Level: change.Outage}
-	p.Add("effect", "writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time of a full backup and its restore", o.Name)
-	p.Add("source", "%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, also those of sysadmins", name)
+	p := &change.Plan{
+		Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", name, o.sourceContext, o.Namespace, o.Name),
+		Level: change.Outage,
+	}
+	p.Add("effect",
+		"writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time of a "+
+			"full backup and its restore", o.Name)
+	p.Add("source",
+		"%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, "+
+			"also those of sysadmins", name)
 	if len(left) > 0 {
 		p.Level = change.Loss
 		p.Word = o.Name
 		p.Add("loss", "all of %s: left behind on the closed source", backups.Printable(serverplan.Some(left)))
-		p.Add("kept", "what was committed through those Services in the databases of %s, which opens only when it has their last backups", o.Name)
+		p.Add("kept",
+			"what was committed through those Services in the databases of %s, which opens only when it has "+
+				"their last backups", o.Name)
 	} else {
-		p.Add("loss", "none of what was committed through those Services: %s opens only when it has the last backups", o.Name)
+		p.Add("loss", "none of what was committed through those Services: %s opens only when it has the last backups",
+			o.Name)
 	}
-	p.Add("limit", "a client that connects straight to a pod of the source, a job or a Service Broker procedure can still commit there "+
-		"before its session is ended. Such a commit can be lost, so stop them first")
+	p.Add("limit",
+		"a client that connects straight to a pod of the source, a job or a Service Broker procedure can "+
+			"still commit there "+
+			"before its session is ended. Such a commit can be lost, so stop them first")
 	if names := s.Spec.RestoreFrom.Databases; len(names) > 0 {
 		p.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
 	}

@@ -43,7 +43,9 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 	h.loss = h.leftBehind(ctx)
 	p := o.plannedPlan(h.source, h.loss.describe())
 	if unsure {
-		p.Add("risk", "not checked in full: whether the source can take its last backups. Its primary does not respond, is starting, or runs an older instance manager")
+		p.Add("risk",
+			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
+				"is starting, or runs an older instance manager")
 	}
 	r.Plan = p.Lines
 	if confirmed, err := o.Propose(r, p); !confirmed {
@@ -70,7 +72,8 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 func (h *handover) stopped(err error) error {
 	hint := "the source was not closed; run the same command again"
 	if h.closure.Stage != "" {
-		hint = "the source stays closed, and nothing takes writes; to continue, run the same command again; to go back: " + h.source.Command("reopen", h.source.Name)
+		hint = "the source stays closed, and nothing takes writes; to continue, " +
+			"run the same command again; to go back: " + h.source.Command("reopen", h.source.Name)
 	}
 	if errors.Is(err, errReopened) {
 		return err
@@ -84,17 +87,26 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 	namespace, name = cmp.Or(o.sourceNamespace, namespace), cmp.Or(o.sourceName, name)
 	kube, ok := o.Factory.(*factory.Kube)
 	if !ok || namespace == "" || name == "" {
-		return nil, exit.Errorf(exit.Usage, "add --source-namespace and --source-name", "the archive does not name its server")
+		return nil, exit.Errorf(exit.Usage, "add --source-namespace and --source-name",
+			"the archive does not name its server")
 	}
-	source := &change.Call{Flags: o.Flags, Factory: kube.Other(o.sourceContext, namespace), Streams: o.Streams, Verb: o.Verb, Name: name}
+	source := &change.Call{
+		Flags:   o.Flags,
+		Factory: kube.Other(o.sourceContext, namespace),
+		Streams: o.Streams,
+		Verb:    o.Verb,
+		Name:    name,
+	}
 	if err := source.LoadAny(ctx); err != nil {
-		return nil, exit.Errorf(exit.Of(err), "check --source-context; if the source is lost: "+o.Command("cutover", o.Name, "--allow-data-loss"),
+		return nil, exit.Errorf(exit.Of(err),
+			"check --source-context; if the source is lost: "+o.Command("cutover", o.Name, "--allow-data-loss"),
 			"cannot read the source in context %s: %v", o.sourceContext, err)
 	}
 	return source, nil
 }
 
-// check refuses a source that cannot hand over to this standby. It returns the source's closure, or a new one without a stage.
+// check refuses a source that cannot hand over to this standby. It returns the source's closure, or a new
+// one without a stage.
 func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 	s := backups.Of(&h.Call)
 	source := backups.Of(h.source)
@@ -105,19 +117,29 @@ func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 	closure := v1alpha1.Closed(source.GetAnnotations())
 	switch {
 	case source.Status.Archive != s.Restore.Archive:
-		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "check --source-context and --source-namespace; a source with a new archive needs a new standby",
-			"%s is not the source of %s: it writes archive %s, and the standby follows %s", name, h.Name, cmp.Or(source.Status.Archive, "none"), s.Restore.Archive)
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
+			"check --source-context and --source-namespace; a source with a new archive needs a new standby",
+			"%s is not the source of %s: it writes archive %s, and the standby follows %s",
+			name, h.Name, cmp.Or(source.Status.Archive, "none"), s.Restore.Archive)
 	case closure != nil && (closure.StandbyUID != string(s.GetUID()) || closure.Since == nil):
-		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, status, "%s is already closed for another standby: %s", name, cmp.Or(closure.Standby, "unknown"))
+		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, status, "%s is already closed for another standby: %s",
+			name, cmp.Or(closure.Standby, "unknown"))
 	case closure != nil:
 		return *closure, nil
 	case s.Restore.Reason != v1alpha1.ReasonStandby && len(h.without) == 0:
-		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+h.Command("status", h.Name), "the source is not closed for a standby that is not current: %s", s.Restore.Message)
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+h.Command("status", h.Name),
+			"the source is not closed for a standby that is not current: %s", s.Restore.Message)
 	case !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable):
-		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
+			status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
 			"%s is not available, so it cannot take its last backups", name)
 	}
-	return v1alpha1.Closure{ID: change.NewID("closure"), Standby: h.Namespace + "/" + h.Name, StandbyUID: string(s.GetUID()), By: h.source.WhoAmI(ctx)}, nil
+	return v1alpha1.Closure{
+		ID:         change.NewID("closure"),
+		Standby:    h.Namespace + "/" + h.Name,
+		StandbyUID: string(s.GetUID()),
+		By:         h.source.WhoAmI(ctx),
+	}, nil
 }
 
 // closeSource returns when the standby has the last backups, and the source is marked as handed over.
@@ -201,7 +223,8 @@ func (h *handover) awaitServices(ctx context.Context) error {
 	})
 }
 
-// awaitLastBackups takes the proof from the standby. The source's primary says why it takes long, and whether it is starting over.
+// awaitLastBackups takes the proof from the standby. The source's primary says why it takes long, and
+// whether it is starting over.
 func (h *handover) awaitLastBackups(ctx context.Context) error {
 	managers, err := backups.Managers(h.source)
 	if err != nil {
@@ -217,7 +240,9 @@ func (h *handover) awaitLastBackups(ctx context.Context) error {
 			if err := h.stillOurs(source); err != nil {
 				return false, err
 			}
-			if report, err := managers.Report(ctx, h.source.Namespace, source.Pods[0]); err == nil && report.Closing != nil && report.Closing.Finished.IsZero() {
+			if report, err := managers.Report(ctx, h.source.Namespace, source.Pods[0]); err == nil &&
+				report.Closing != nil &&
+				report.Closing.Finished.IsZero() {
 				why = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
 			}
 		}

@@ -66,7 +66,8 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 	}
 	err := setClosure(ctx, &o.Call, "reopen", "", func(now client.Object) error {
 		if now.GetAnnotations()[v1alpha1.AnnotationClosed] != seen[v1alpha1.AnnotationClosed] {
-			return exit.Errorf(exit.Conflict, "run the command again", "the cutover of %s has moved on since the plan was shown", o.Name)
+			return exit.Errorf(exit.Conflict, "run the command again",
+				"the cutover of %s has moved on since the plan was shown", o.Name)
 		}
 		return nil
 	})
@@ -86,7 +87,9 @@ func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 	}
 	p.Level = change.Loss
 	p.Word = o.Name
-	p.Add("danger", "%s has taken over, so there would be two writers. %s lacks all that was committed there, and nothing merges the two", standby, o.Name)
+	p.Add("danger",
+		"%s has taken over, so there would be two writers. %s lacks all that was committed there, "+
+			"and nothing merges the two", standby, o.Name)
 	p.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
 	return p
 }

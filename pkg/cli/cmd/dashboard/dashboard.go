@@ -96,11 +96,13 @@ func (o *options) run(ctx context.Context) error {
 	}
 	server := web.NewServer(ctx, site, l.Addr().(*net.TCPAddr).Port)
 	path := web.Target{Namespace: c.Namespace, Name: o.name}.Path("")
-	fmt.Fprintf(o.streams.ErrOut, "%s the dashboard is at this address; Ctrl-C stops it\n", o.streams.Mark(iostreams.MarkOK))
+	fmt.Fprintf(o.streams.ErrOut, "%s the dashboard is at this address; Ctrl-C stops it\n",
+		o.streams.Mark(iostreams.MarkOK))
 	fmt.Fprintln(o.streams.Out, server.Address(path))
 	if o.open {
 		if err := browse(ctx, server.AddressOnce(path)); err != nil {
-			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n", o.streams.Mark(iostreams.MarkWarn), err)
+			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
+				o.streams.Mark(iostreams.MarkWarn), err)
 		}
 	}
 	return server.Serve(l)
@@ -121,11 +123,13 @@ func (o *options) listen(ctx context.Context) (net.Listener, error) {
 	}
 	l, err := on(o.port)
 	if err != nil && !o.portChosen {
-		fmt.Fprintf(o.streams.ErrOut, "%s port %d is not available, so the dashboard uses another one\n", o.streams.Mark(iostreams.MarkWarn), o.port)
+		fmt.Fprintf(o.streams.ErrOut, "%s port %d is not available, so the dashboard uses another one\n",
+			o.streams.Mark(iostreams.MarkWarn), o.port)
 		l, err = on(0)
 	}
 	if err != nil {
-		return nil, exit.With(exit.Conflict, "choose another port, or --port 0 for a free one", fmt.Errorf("cannot open the local port: %w", err))
+		return nil, exit.With(exit.Conflict, "choose another port, or --port 0 for a free one",
+			fmt.Errorf("cannot open the local port: %w", err))
 	}
 	return l, nil
 }

@@ -25,7 +25,13 @@ import (
 )
 
 func cluster(t *testing.T) *clitest.API {
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", Annotations: map[string]string{v1alpha1.AnnotationPaused: "true"}}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   "prod",
+			Name:        "sales",
+			Annotations: map[string]string{v1alpha1.AnnotationPaused: "true"},
+		},
+	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
 	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "sales-0", Node: "node1"}}
@@ -34,7 +40,8 @@ func cluster(t *testing.T) *clitest.API {
 	return a
 }
 
-// start runs the verb. It returns the printed address, or "" if the verb has failed. stop is Ctrl-C, and returns the result.
+// start runs the verb. It returns the printed address, or "" if the verb has failed. stop is Ctrl-C, and
+// returns the result.
 func start(t *testing.T, a *clitest.API, args ...string) (address string, stop func() error) {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = new(a.Kubeconfig(t, t.TempDir(), "prod"))
@@ -116,7 +123,11 @@ func TestDashboard_FailsInTheTerminal(t *testing.T) {
 	}
 	defer taken.Close()
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
-	for arg, want := range map[string]exit.Code{"--port=" + port: exit.Conflict, "--port=70000": exit.Usage, "other": exit.NotFound} {
+	for arg, want := range map[string]exit.Code{
+		"--port=" + port: exit.Conflict,
+		"--port=70000":   exit.Usage,
+		"other":          exit.NotFound,
+	} {
 		address, stop := start(t, cluster(t), arg)
 		if err := stop(); address != "" || exit.Of(err) != want {
 			t.Errorf("%s: got the address %q and %v, want exit %d", arg, address, err, want)
@@ -136,7 +147,9 @@ func TestOpener_StartsNoBrowserInATerminal(t *testing.T) {
 	if words, err := opener("linux", func(string) string { return "" }); err == nil {
 		t.Errorf("without a display: %q", words)
 	}
-	if words, _ := opener("linux", func(name string) string { return map[string]string{"DISPLAY": ":0"}[name] }); !slices.Equal(words, []string{"xdg-open"}) {
+	if words, _ := opener("linux", func(name string) string {
+		return map[string]string{"DISPLAY": ":0"}[name]
+	}); !slices.Equal(words, []string{"xdg-open"}) {
 		t.Errorf("with a display: %q", words)
 	}
 }

@@ -47,14 +47,16 @@ func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *v1alpha
 	}
 	if run := want.Status.Init; run != nil && run.Phase == v1alpha1.InitFailed {
 		what := "its init scripts have failed"
-		if c := meta.FindStatusCondition(want.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonInitFailed {
+		if c := meta.FindStatusCondition(want.Status.Conditions, v1alpha1.ConditionReady); c != nil &&
+			c.Reason == v1alpha1.ReasonInitFailed {
 			what = status.FirstSentence(c.Message)
 		}
 		again := append([]string{o.Name, o.database, "--again", "--init"}, o.scripts.paths...)
 		if o.scripts.encoding != "" {
 			again = append(again, "--encoding", o.scripts.encoding)
 		}
-		return nil, nil, exit.Errorf(exit.Refused, "to drop the unfinished database and run these scripts: "+o.Command("database init", again...),
+		return nil, nil, exit.Errorf(exit.Refused,
+			"to drop the unfinished database and run these scripts: "+o.Command("database init", again...),
 			"cannot add database %s again: %s", o.database, what)
 	}
 	want = want.DeepCopy()
@@ -68,14 +70,19 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 	if err != nil {
 		return nil, nil, err
 	}
-	if i := slices.IndexFunc(all, func(x v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(x.DatabaseName(), o.database) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(x v1alpha1.SQLServerDatabase) bool {
+		return strings.EqualFold(x.DatabaseName(), o.database)
+	}); i >= 0 {
 		return &all[i], &all[i], nil
 	}
 	name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
 	if err != nil {
 		return nil, nil, err
 	}
-	return nil, &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own}}, nil
+	return nil, &v1alpha1.SQLServerDatabase{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
+		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own},
+	}, nil
 }
 
 func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
@@ -85,8 +92,10 @@ func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServe
 		p.Add("scripts", "they run once, and only if the database is created")
 	}
 	if o.Group != nil {
-		p.Add("settings", "a group needs the recovery model FULL and AUTO_CLOSE OFF: the database gets them if it has others")
-		p.Add("backup", "an existing database without a log chain is first backed up to the server's folder for backups")
+		p.Add("settings",
+			"a group needs the recovery model FULL and AUTO_CLOSE OFF: the database gets them if it has others")
+		p.Add("backup",
+			"an existing database without a log chain is first backed up to the server's folder for backups")
 		p.Add("after", "%s", o.backups())
 	}
 	// The real call shows the price when it asks for consent.
@@ -101,7 +110,9 @@ func (o *addOptions) backups() string {
 	switch b := o.Group.Spec.Backup.Effective(); {
 	case b.Mode == v1alpha1.BackupExternal:
 		return yours + "the operator schedules none"
-	case slices.ContainsFunc(b.ExcludedDatabases, func(name string) bool { return strings.EqualFold(name, o.database) }):
+	case slices.ContainsFunc(b.ExcludedDatabases, func(name string) bool {
+		return strings.EqualFold(name, o.database)
+	}):
 		return yours + "it is excluded from the backups of the operator"
 	case b.Mode == v1alpha1.BackupDiscardLog:
 		return "the operator discards its transaction log, so nothing can be restored"
@@ -109,7 +120,8 @@ func (o *addOptions) backups() string {
 	return "the operator backs it up, like the other databases"
 }
 
-// price adds what a person consents to. The operator's message ends with the advice to run this command, which is left out.
+// price adds what a person consents to. The operator's message ends with the advice to run this command,
+// which is left out.
 func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 	p.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
@@ -120,21 +132,28 @@ func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 
 // asksFor tells whether a reason waits for a person's yes.
 func asksFor(reason string) bool {
-	return slices.Contains([]string{v1alpha1.ReasonJoinNeedsConsent, v1alpha1.ReasonRemoved, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, reason)
+	return slices.Contains([]string{
+		v1alpha1.ReasonJoinNeedsConsent, v1alpha1.ReasonRemoved, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
+	}, reason)
 }
 
 // blocked tells whether a person has to do something else than say yes.
 func blocked(reason string) bool {
-	final := []string{v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists, v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
-		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline}
-	return reason == v1alpha1.ReasonConflict || slices.Contains(final, reason) || (ag.NeedsPerson(reason) && !asksFor(reason))
+	final := []string{
+		v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists,
+		v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
+		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline,
+	}
+	return reason == v1alpha1.ReasonConflict ||
+		slices.Contains(final, reason) ||
+		(ag.NeedsPerson(reason) && !asksFor(reason))
 }
 
 // checkedAgain is how long a condition from before this call may still name what the user has just solved.
 const checkedAgain = 20 * time.Second
 
-// follow waits until the database is where it belongs, and asks when that has a price. It ends when something else has to
-// be done by a person.
+// follow waits until the database is where it belongs, and asks when that has a price. It ends when something else has
+// to be done by a person.
 func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, existed bool) error {
 	began := o.Factory.Clock().Now()
 	t := o.Trail(r)
@@ -175,7 +194,8 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 				return true, err
 			}
 		case fresh && blocked(ready.Reason):
-			return true, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason, "cannot add database %s: %s", o.database, ready.Message)
+			return true, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
+				"cannot add database %s: %s", o.database, ready.Message)
 		case now.Status.Step != "" && now.Status.ProgressPercent > 0:
 			t.Step("%s (%d %%)", now.Status.Step, now.Status.ProgressPercent)
 		case now.Status.Step != "" && now.Status.Step != ag.StepBeginning:
@@ -196,13 +216,20 @@ func (o *addOptions) outside(d *v1alpha1.SQLServerDatabase) bool {
 	if r := d.Status.Restore; r != nil && r.Beside {
 		return true
 	}
-	return o.Group != nil && d.Spec.JoinMode == v1alpha1.JoinManual && slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x v1alpha1.OutsideDatabase) bool {
-		return strings.EqualFold(x.Name, o.database)
-	})
+	return o.Group != nil &&
+		d.Spec.JoinMode == v1alpha1.JoinManual &&
+		slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x v1alpha1.OutsideDatabase) bool {
+			return strings.EqualFold(x.Name, o.database)
+		})
 }
 
 // request shows the price, asks, and sends the request join.
-func (o *addOptions) request(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (string, error) {
+func (o *addOptions) request(
+	ctx context.Context,
+	r *change.Result,
+	d *v1alpha1.SQLServerDatabase,
+	ready *metav1.Condition,
+) (string, error) {
 	p := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
 	o.price(p, ready)
 	if err := o.Ask(p); err != nil {

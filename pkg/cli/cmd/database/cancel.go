@@ -56,10 +56,13 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 	defer w.trail.Stop()
 	switch w.note(d); {
 	case phaseOf(d) == v1alpha1.RestoreDone:
-		return exit.Errorf(exit.Refused, o.Command("database list", o.Name), "cannot cancel the import of %s: it has finished", name)
+		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
+			"cannot cancel the import of %s: it has finished", name)
 	case d.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
-		return exit.Errorf(exit.Refused, "if you accept that: "+o.Factory.Program().Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace),
-			"cannot cancel the import of %s: its object has deletionPolicy Delete, and can drop a complete database", name)
+		return exit.Errorf(exit.Refused,
+			"if you accept that: "+o.Factory.Program().Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace),
+			"cannot cancel the import of %s: its object has deletionPolicy Delete, and can drop a complete database",
+			name)
 	}
 	p := cancelPlan(&o.Call, d)
 	o.PlanDeletion(p, d)
@@ -79,17 +82,25 @@ func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *v1alpha1.
 	if err := removeObject(ctx, &o.Call, w.trail, d); err != nil {
 		return err
 	}
-	w.result.Result, w.result.Message = change.ResultDone, "the import of "+backups.Printable(d.DatabaseName())+" is canceled"
+	w.result.Result, w.result.Message = change.ResultDone, "the import of "+backups.Printable(d.DatabaseName())+
+		" is canceled"
 	w.trail.Done("%s", w.result.Message)
 	return nil
 }
 
 func cancelPlan(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
-	p := &change.Plan{Title: fmt.Sprintf("Cancel the import of database %s into %s/%s", backups.Printable(d.DatabaseName()), c.Namespace, c.Name), Level: change.Outage}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Cancel the import of database %s into %s/%s",
+			backups.Printable(d.DatabaseName()), c.Namespace, c.Name),
+		Level: change.Outage,
+	}
 	p.Add("so far", "%s", backups.Printable(status.ImportOf(d).Text()))
-	p.Add("effect", "the object %s, the unfinished database and the files that were sent are removed; a database that is complete by then stays", d.Name)
+	p.Add("effect",
+		"the object %s, the unfinished database and the files that were sent are removed; "+
+			"a database that is complete by then stays", d.Name)
 	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
-		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s", backups.Printable(i.Cutover.Undo))
+		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
+			backups.Printable(i.Cutover.Undo))
 	}
 	p.Add("undo", "import it again, from the start")
 	return p

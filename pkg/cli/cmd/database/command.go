@@ -15,7 +15,8 @@ import (
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return declared.New("database", "List, add and import the databases of a group or instance", list.Command(f, s), newAdd(f, s), newInit(f, s),
+	return declared.New("database", "List, add and import the databases of a group or instance",
+		list.Command(f, s), newAdd(f, s), newInit(f, s),
 		newImport(f, s), newCutover(f, s), newCancel(f, s), newDrop(f, s))
 }
 

@@ -57,7 +57,8 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 		},
 	}
 	o.AddTo(cmd, 0)
-	cmd.Flags().BoolVar(&o.allowDataLoss, "allow-data-loss", false, "Recover the database without a last backup; later commits of the other server are lost")
+	cmd.Flags().BoolVar(&o.allowDataLoss, "allow-data-loss", false,
+		"Recover the database without a last backup; later commits of the other server are lost")
 	return cmd
 }
 
@@ -74,11 +75,13 @@ func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1
 	if d == nil || d.Spec.ImportFrom == nil {
 		hint := c.Command("database list", c.Name)
 		if d != nil && d.Replacing() {
-			hint = "it is being replaced; to cancel that before its swap: " + backups.CancelReplacementCommand(c.Factory.Program(), d)
+			hint = "it is being replaced; to cancel that before its swap: " +
+				backups.CancelReplacementCommand(c.Factory.Program(), d)
 		} else if d != nil && (d.RestoreAsked() || d.Restoring()) {
 			hint = "it is being restored; to cancel that: " + backups.CancelRestoreCommand(c.Factory.Program(), d)
 		}
-		return nil, exit.Errorf(exit.NotFound, hint, "%s has no import of a database %s", c.Name, backups.Printable(database))
+		return nil, exit.Errorf(exit.NotFound, hint, "%s has no import of a database %s",
+			c.Name, backups.Printable(database))
 	}
 	return d, c.Held()
 }
@@ -95,7 +98,8 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	finished := phaseOf(d) == v1alpha1.RestoreDone
 	switch {
 	case !d.Spec.ImportFrom.Follow:
-		return exit.Errorf(exit.Refused, o.Command("database list", o.Name), "cannot cut over %s: it was not imported with --follow, and opens by itself", name)
+		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
+			"cannot cut over %s: it was not imported with --follow, and opens by itself", name)
 	case finished && o.Dry():
 		r.Result = change.ResultAlreadySo
 		r.Message = "the cutover of " + name + " has happened"
@@ -107,8 +111,11 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 	d, err = o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return o.step(ctx, now) })
-	if e, is := errors.AsType[*exit.Error](err); is && r.Result == change.ResultRunning && phaseOf(d) == v1alpha1.RestoreRunning {
-		e.Hint = lines("the cutover still waits for its backup; to follow it, run the same command again", "to withdraw it: "+o.withdrawCommand(d))
+	if e, is := errors.AsType[*exit.Error](err); is &&
+		r.Result == change.ResultRunning &&
+		phaseOf(d) == v1alpha1.RestoreRunning {
+		e.Hint = lines("the cutover still waits for its backup; to follow it, run the same command again",
+			"to withdraw it: "+o.withdrawCommand(d))
 	}
 	if finished && r.Result == change.ResultDone {
 		r.Result = change.ResultAlreadySo
@@ -123,16 +130,26 @@ func (o *cutoverOptions) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
 // submit shows the plan and sends the request, unless the same one is running.
 func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDatabase) (err error) {
 	if d.ImportAsked() || phaseOf(d) != v1alpha1.RestoreRunning || d.Import().LastBackup == nil {
-		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"), "cannot cut over %s: %s", backups.Printable(d.DatabaseName()), lines(status.ImportOf(d).Text()))
+		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
+			"cannot cut over %s: %s", backups.Printable(d.DatabaseName()), lines(status.ImportOf(d).Text()))
 	}
 	running := server.Unanswered(server.Request(d), d.Status.LastRequest)
-	if running != nil && running.Kind == v1alpha1.RequestCutover && running.AllowDataLoss == o.allowDataLoss && !o.Dry() {
+	if running != nil &&
+		running.Kind == v1alpha1.RequestCutover &&
+		running.AllowDataLoss == o.allowDataLoss &&
+		!o.Dry() {
 		o.result.RequestID = running.ID
 		return nil
 	}
 	p := o.plan(d)
 	o.result.Plan = p.Lines
-	q := v1alpha1.Request{ID: change.NewID("cutover"), Kind: v1alpha1.RequestCutover, AllowDataLoss: o.allowDataLoss, Reason: o.Reason, At: o.Now()}
+	q := v1alpha1.Request{
+		ID:            change.NewID("cutover"),
+		Kind:          v1alpha1.RequestCutover,
+		AllowDataLoss: o.allowDataLoss,
+		Reason:        o.Reason,
+		At:            o.Now(),
+	}
 	sent, err := o.Apply(o.result, p, q.String(), func() error {
 		q.By = o.WhoAmI(ctx)
 		return o.send(ctx, d, q)
@@ -148,7 +165,8 @@ func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase
 	before := d.Annotations[v1alpha1.AnnotationRequest]
 	_, err := o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != before {
-			return false, exit.Errorf(exit.Conflict, "run the command again", "cannot change the object %s: it has changed since it was read", d.Name)
+			return false, exit.Errorf(exit.Conflict, "run the command again",
+				"cannot change the object %s: it has changed since it was read", d.Name)
 		}
 		if err := o.Request(ctx, now, q); exit.Of(err) != exit.Conflict {
 			return true, err
@@ -162,8 +180,12 @@ func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
 	i := d.Import()
 	name := backups.Printable(d.DatabaseName())
 	server := backups.Printable(i.Server)
-	p := &change.Plan{Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, server, o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s", backups.Printable(i.LastBackup.File), i.LastBackup.FinishedAt, server)
+	p := &change.Plan{
+		Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, server, o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
+	p.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s",
+		backups.Printable(i.LastBackup.File), i.LastBackup.FinishedAt, server)
 	if i.Gap != "" {
 		p.Add("gap", "%s", backups.Printable(strings.ReplaceAll(i.Gap, "\n", "; ")))
 	}
@@ -190,11 +212,13 @@ func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase
 		o.took(d, ready.Status == metav1.ConditionTrue)
 		return o.imported(ctx, d, ready)
 	case phaseOf(d) != v1alpha1.RestoreRunning:
-		return false, exit.Errorf(exit.Unexpected, o.reopen(d), "the import of %s has failed: %s", name, lines(ready.Message))
+		return false, exit.Errorf(exit.Unexpected, o.reopen(d), "the import of %s has failed: %s",
+			name, lines(ready.Message))
 	case heard && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
 		return false, exit.Errorf(exit.Refused, o.reopen(d), "cannot cut over %s: %s", name, lines(last.Message))
 	case now == nil || now.ID != o.result.RequestID:
-		return false, exit.Errorf(exit.Conflict, o.reopen(d), "the cutover %s was withdrawn or replaced", o.result.RequestID)
+		return false, exit.Errorf(exit.Conflict, o.reopen(d), "the cutover %s was withdrawn or replaced",
+			o.result.RequestID)
 	case heard:
 		o.showStatement(d.Import())
 		if ready.Reason == v1alpha1.ReasonWaitingForLastBackup {
@@ -224,17 +248,22 @@ func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
 	if !o.Output.Text() {
 		out = o.Streams.ErrOut
 	}
-	fmt.Fprintf(o.Streams.ErrOut, "\nRun this on %s. It closes the database there, and its file must reach the source:\n\n", backups.Printable(i.Server))
+	fmt.Fprintf(o.Streams.ErrOut,
+		"\nRun this on %s. It closes the database there, and its file must reach the source:\n\n",
+		backups.Printable(i.Server))
 	for line := range strings.Lines(o.shown) {
 		fmt.Fprintln(out, backups.Printable(strings.TrimSuffix(line, "\n")))
 	}
-	fmt.Fprintf(o.Streams.ErrOut, "\nTo go back before the cutover has ended, withdraw it, and run there: %s\n\n", lines(i.Cutover.Undo))
+	fmt.Fprintf(o.Streams.ErrOut, "\nTo go back before the cutover has ended, withdraw it, and run there: %s\n\n",
+		lines(i.Cutover.Undo))
 }
 
 // reopen is the hint for a cutover that has not happened, although the other server may be closed.
 func (o *cutoverOptions) reopen(d *v1alpha1.SQLServerDatabase) string {
 	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
-		return lines("if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo)
+		return lines(
+			"if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo,
+		)
 	}
 	return o.Command("database list", o.Name)
 }
@@ -246,12 +275,15 @@ func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
 		return
 	}
 	if c == nil || !c.Complete {
-		o.trail.Warn("recovered without a last backup: what the other server has committed after the newest one is missing")
+		o.trail.Warn(
+			"recovered without a last backup: what the other server has committed after the newest one is missing",
+		)
 	} else {
 		o.trail.Done("every commit of %s has arrived", backups.Printable(d.Import().Server))
 	}
 	now, known := o.Factory.ServerTime()
 	if known && c != nil && s.CompletedAt != nil {
-		o.trail.Done("ready at %s, %s after the request and %s after the recovery", humanize.RFC3339(now), humanize.Age(now.Sub(c.RequestedAt.Time)), humanize.Age(now.Sub(s.CompletedAt.Time)))
+		o.trail.Done("ready at %s, %s after the request and %s after the recovery",
+			humanize.RFC3339(now), humanize.Age(now.Sub(c.RequestedAt.Time)), humanize.Age(now.Sub(s.CompletedAt.Time)))
 	}
 }

@@ -52,7 +52,14 @@ func operator(a *clitest.API, reason string) {
 		if u.GetKind() != "SQLServerDatabase" {
 			return
 		}
-		ready := map[string]any{"type": "Ready", "status": "True", "reason": "AsExpected", "message": "it is in the group", "observedGeneration": int64(1), "lastTransitionTime": "2026-01-01T00:00:00Z"}
+		ready := map[string]any{
+			"type":               "Ready",
+			"status":             "True",
+			"reason":             "AsExpected",
+			"message":            "it is in the group",
+			"observedGeneration": int64(1),
+			"lastTransitionTime": "2026-01-01T00:00:00Z",
+		}
 		status := map[string]any{}
 		q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		switch {
@@ -76,15 +83,44 @@ func TestAdd(t *testing.T) {
 		object       string
 		requested    bool
 	}{
-		"one without an object":    {args: "database add sales crm", says: "it is in the group", object: "crm"},
-		"one with an odd name":     {args: "database add sales My_DB", says: "it is in the group", object: "my-db"},
-		"a large one, not asked":   {args: "database add sales crm", reason: v1alpha1.ReasonJoinNeedsConsent, code: exit.NotConfirmed, says: "it has 40.0 GiB", object: "crm"},
-		"a large one, with a yes":  {args: "database add sales crm --yes", reason: v1alpha1.ReasonJoinNeedsConsent, says: "it is in the group", object: "crm", requested: true},
-		"a dropped one":            {args: "database add sales crm --yes", there: "crm", reason: v1alpha1.ReasonDropped, says: "a new, empty database crm", object: "crm", requested: true},
-		"one on another replica":   {args: "database add sales crm", reason: v1alpha1.ReasonOnAnotherReplica, code: exit.Refused, says: "cannot add database crm: it has 40.0 GiB", object: "crm"},
-		"a server that is not one": {args: "database add other crm", code: exit.NotFound, says: "no availability group or instance other"},
-		"no database named":        {args: "database add sales", code: exit.Usage, says: "expected 2 arguments"},
-		"a trial":                  {args: "database add sales crm --dry-run", says: ""},
+		"one without an object": {args: "database add sales crm", says: "it is in the group", object: "crm"},
+		"one with an odd name":  {args: "database add sales My_DB", says: "it is in the group", object: "my-db"},
+		"a large one, not asked": {
+			args:   "database add sales crm",
+			reason: v1alpha1.ReasonJoinNeedsConsent,
+			code:   exit.NotConfirmed,
+			says:   "it has 40.0 GiB",
+			object: "crm",
+		},
+		"a large one, with a yes": {
+			args:      "database add sales crm --yes",
+			reason:    v1alpha1.ReasonJoinNeedsConsent,
+			says:      "it is in the group",
+			object:    "crm",
+			requested: true,
+		},
+		"a dropped one": {
+			args:      "database add sales crm --yes",
+			there:     "crm",
+			reason:    v1alpha1.ReasonDropped,
+			says:      "a new, empty database crm",
+			object:    "crm",
+			requested: true,
+		},
+		"one on another replica": {
+			args:   "database add sales crm",
+			reason: v1alpha1.ReasonOnAnotherReplica,
+			code:   exit.Refused,
+			says:   "cannot add database crm: it has 40.0 GiB",
+			object: "crm",
+		},
+		"a server that is not one": {
+			args: "database add other crm",
+			code: exit.NotFound,
+			says: "no availability group or instance other",
+		},
+		"no database named": {args: "database add sales", code: exit.Usage, says: "expected 2 arguments"},
+		"a trial":           {args: "database add sales crm --dry-run", says: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,7 +162,9 @@ func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 		g.Spec.Backup = spec
 		operator(a, "")
 		a.Add(t, g)
-		if _, out, errOut := run(t, a, "database", "add", "sales", "crm"); !strings.Contains(oneLine(out+errOut), want) {
+		if _, out, errOut := run(
+			t, a, "database", "add", "sales", "crm",
+		); !strings.Contains(oneLine(out+errOut), want) {
 			t.Errorf("%q is missing in:\n%s%s", want, out, errOut)
 		}
 	}
@@ -137,7 +175,8 @@ func TestAdd_PrintsTheObjectForGit(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	code, out, errOut := run(t, a, "database", "add", "sales", "Orders", "--dry-run=client", "-o", "yaml")
-	want := "apiVersion: kubectl-mssql.io/v1alpha1\nkind: SQLServerDatabase\nmetadata:\n  name: orders\n  namespace: prod\nspec:\n  name: Orders\n  serverRef:\n    name: sales\n"
+	want := "apiVersion: kubectl-mssql.io/v1alpha1\nkind: SQLServerDatabase\nmetadata:\n  name: orders\n" +
+		"  namespace: prod\nspec:\n  name: Orders\n  serverRef:\n    name: sales\n"
 	if code != exit.OK || out != want || len(a.Writes()) > 0 {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
@@ -152,7 +191,12 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	for l := range strings.Lines(out) {
 		got = append(got, strings.Join(strings.Fields(l), " "))
 	}
-	want := []string{"DATABASE REPLICAS DECLARED BY REASON", "billing - spec.databases -", "crm - - OnPrimaryOnly", "orders - orders -"}
+	want := []string{
+		"DATABASE REPLICAS DECLARED BY REASON",
+		"billing - spec.databases -",
+		"crm - - OnPrimaryOnly",
+		"orders - orders -",
+	}
 	if code != exit.OK || !slices.Equal(got, want) {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
@@ -164,9 +208,15 @@ func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Namespace = sales().Namespace
 	i.Name = "one"
-	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "shop", State: "SUSPECT", Reason: v1alpha1.ReasonDatabaseUnusable}}
+	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{
+		Name:   "shop",
+		State:  "SUSPECT",
+		Reason: v1alpha1.ReasonDatabaseUnusable,
+	}}
 	a.Add(t, i)
-	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out), "shop - - DatabaseUnusable") || !strings.Contains(errOut, "SUSPECT") {
+	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out),
+		"shop - - DatabaseUnusable") ||
+		!strings.Contains(errOut, "SUSPECT") {
 		t.Error(out, errOut)
 	}
 }
@@ -180,7 +230,12 @@ func reports(a *clitest.API, status, reason, message string, more map[string]any
 			return
 		}
 		s := map[string]any{"conditions": []any{map[string]any{
-			"type": "Ready", "status": status, "reason": reason, "message": message, "observedGeneration": int64(1), "lastTransitionTime": "2026-01-01T00:00:00Z",
+			"type":               "Ready",
+			"status":             status,
+			"reason":             reason,
+			"message":            message,
+			"observedGeneration": int64(1),
+			"lastTransitionTime": "2026-01-01T00:00:00Z",
 		}}}
 		maps.Copy(s, more)
 		u.Object["status"] = s
@@ -190,10 +245,19 @@ func reports(a *clitest.API, status, reason, message string, more map[string]any
 func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	reports(a, "True", "AsExpected", "it is in the group", map[string]any{"joinBackup": "/data/crm.bak", "differences": []any{"user ann has no login"}})
+	reports(a, "True", "AsExpected", "it is in the group", map[string]any{
+		"joinBackup":  "/data/crm.bak",
+		"differences": []any{"user ann has no login"},
+	})
 	a.Add(t, sales())
 	code, _, errOut := run(t, a, "database", "add", "sales", "crm")
-	for _, want := range []string{"recovery model FULL", "AUTO_CLOSE", "log backups", "keep /data/crm.bak", "user ann has no login"} {
+	for _, want := range []string{
+		"recovery model FULL",
+		"AUTO_CLOSE",
+		"log backups",
+		"keep /data/crm.bak",
+		"user ann has no login",
+	} {
 		if code != exit.OK || !strings.Contains(oneLine(errOut), want) {
 			t.Errorf("exit %d, want %q\n%s", code, want, errOut)
 		}
@@ -202,7 +266,9 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 	if strings.Contains(errOut, "crm.bak") {
 		t.Errorf("a second call names the backup of the first\n%s", errOut)
 	}
-	if _, out, errOut := run(t, a, "database", "list", "sales"); !strings.Contains(errOut, "crm: user ann has no login") {
+	if _, out, errOut := run(
+		t, a, "database", "list", "sales",
+	); !strings.Contains(errOut, "crm: user ann has no login") {
 		t.Errorf("list hides it\n%s%s", out, errOut)
 	}
 }
@@ -210,12 +276,16 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 func TestAdd_ThePriceIsInTheDryRunAndDoesNotAdviseThisCommand(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	reports(a, "False", v1alpha1.ReasonDropped, "database crm was dropped. No empty one takes its place until a person asks for it: kubectl mssql database add sales crm", nil)
+	reports(a, "False", v1alpha1.ReasonDropped,
+		"database crm was dropped. No empty one takes its place until a person asks for it: "+
+			"kubectl mssql database add sales crm", nil)
 	a.Add(t, sales())
 	_, _, asked := run(t, a, "database", "add", "sales", "crm")
 	_, dry, _ := run(t, a, "database", "add", "sales", "crm", "--dry-run")
 	for _, text := range []string{oneLine(asked), oneLine(dry)} {
-		if !strings.Contains(text, "database crm was dropped") || !strings.Contains(text, "a new, empty database crm") || strings.Contains(text, "until a person asks") {
+		if !strings.Contains(text, "database crm was dropped") ||
+			!strings.Contains(text, "a new, empty database crm") ||
+			strings.Contains(text, "until a person asks") {
 			t.Error(text)
 		}
 	}
@@ -244,7 +314,9 @@ func TestAdd_ShowsTheConditionUntilATaskHasAStep(t *testing.T) {
 	a := clitest.Start(t)
 	reports(a, "False", v1alpha1.ReasonJoining, "in progress on sales-0", map[string]any{"step": "beginning"})
 	a.Add(t, sales())
-	if _, _, errOut := run(t, a, "database", "add", "sales", "crm", "--wait=false"); !strings.Contains(errOut, "in progress on sales-0") {
+	if _, _, errOut := run(
+		t, a, "database", "add", "sales", "crm", "--wait=false",
+	); !strings.Contains(errOut, "in progress on sales-0") {
 		t.Error(errOut)
 	}
 }
@@ -255,7 +327,8 @@ func TestCancel_NamesTheCommandForARestore(t *testing.T) {
 	d := declared("copy")
 	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders"}
 	a.Add(t, sales(), d)
-	if code, _, said := run(t, a, "database", "cancel", "sales", "copy"); code != exit.NotFound || !strings.Contains(said, "delete sqldb copy -n prod") {
+	if code, _, said := run(t, a, "database", "cancel", "sales", "copy"); code != exit.NotFound ||
+		!strings.Contains(said, "delete sqldb copy -n prod") {
 		t.Errorf("exit %d: %s", code, said)
 	}
 }
@@ -266,7 +339,8 @@ func TestAdd_KeepsWaitingAfterAFailedRead(t *testing.T) {
 	operator(a, "")
 	a.Add(t, sales())
 	a.FailOnceAfterWrite("get", "sqlserverdatabases")
-	if code, _, errOut := run(t, a, "database", "add", "sales", "crm"); code != exit.OK || !strings.Contains(errOut, "cannot read the status") {
+	if code, _, errOut := run(t, a, "database", "add", "sales", "crm"); code != exit.OK ||
+		!strings.Contains(errOut, "cannot read the status") {
 		t.Errorf("exit %d\n%s", code, errOut)
 	}
 }

@@ -59,14 +59,18 @@ func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, er
 	case d == nil:
 		hint := o.Command("database list", o.Name)
 		if strings.Contains(o.database, "_before_") {
-			hint = "to drop a database that restore --replace has kept (add --replica if the primary has changed since): " +
+			hint = "to drop a database that restore --replace has kept (add --replica if the primary has " +
+				"changed since): " +
 				o.Command("sql", o.Name, "-Q", tsql.DropManually(o.database))
 		}
 		return nil, exit.Errorf(exit.NotFound, hint, "%s has no restored copy %s", o.Name, name)
 	case d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()):
-		return nil, exit.Errorf(exit.Refused, "to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), d), "cannot drop %s: its restore has not ended", name)
+		return nil, exit.Errorf(exit.Refused, "to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), d),
+			"cannot drop %s: its restore has not ended", name)
 	case d.Status.Restore == nil || !d.Status.Restore.Beside:
-		return nil, exit.Errorf(exit.Refused, "to drop another database, set deletionPolicy: Delete in its object, and delete that", "cannot drop %s: it is not a restored copy", name)
+		return nil, exit.Errorf(exit.Refused,
+			"to drop another database, set deletionPolicy: Delete in its object, and delete that",
+			"cannot drop %s: it is not a restored copy", name)
 	default:
 		return d, nil
 	}
@@ -78,7 +82,11 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
-	p := &change.Plan{Title: fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name), Level: change.Loss, Word: d.DatabaseName()}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name),
+		Level: change.Loss,
+		Word:  d.DatabaseName(),
+	}
 	p.Add("copy", "of %s as of %s, on %s", backups.Printable(s.Database), s.RestoredTo, s.Replica)
 	p.Add("lost", "the copy and all that was written to it: it has no backups")
 	p.Add("object", "%s is deleted", d.Name)
@@ -99,7 +107,8 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 	}
 	t := o.Trail(r)
 	defer t.Stop()
-	r.Result, r.Message = change.ResultDone, fmt.Sprintf("dropped database %s on %s, and deleted its object", name, s.Replica)
+	r.Result, r.Message = change.ResultDone, fmt.Sprintf("dropped database %s on %s, and deleted its object",
+		name, s.Replica)
 	t.Done("%s", r.Message)
 	return nil
 }

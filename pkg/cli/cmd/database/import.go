@@ -64,11 +64,16 @@ With --follow the database stays RESTORING and takes each new backup in the sour
   %[1]s database import demo ./backups --database Sales --new-name sales_test
 
   # Follow a server that is still in use
-  %[1]s database import demo --source old --source-url s3://sql/old --source-secret old-keys --path Sales/ --follow`, f.Name()),
+  %[1]s database import demo --source old --source-url s3://sql/old --source-secret old-keys --path Sales/ --follow`,
+			f.Name()),
 		Args: func(cmd *cobra.Command, args []string) error {
 			return arguments.Between(1, 1, "group or instance, then files")(cmd, args[:min(len(args), 1)])
 		},
-		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		ValidArgsFunction: func(
+			cmd *cobra.Command,
+			args []string,
+			prefix string,
+		) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveDefault
 			}
@@ -82,17 +87,21 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	}
 	o.AddTo(cmd, 0)
 	fl := cmd.Flags()
-	fl.StringVarP(&o.from.Database, "database", "d", "", "Name of the database in the backups; by default the only one in the files, or the last part of --path")
+	fl.StringVarP(&o.from.Database, "database", "d", "",
+		"Name of the database in the backups; by default the only one in the files, or the last part of --path")
 	fl.StringVar(&o.newName, "new-name", "", "Name of the new database; by default that in the backups")
 	fl.StringArrayVar(&o.certificateSecrets, "certificate-secret", nil,
 		"Secret with a certificate for TDE or encrypted backups, "+
 			"in the keys certificate, privateKey and password; repeat it for several")
-	fl.StringVar(&o.from.Source, "source", "", "Entry of the server's spec.sources to import from; --source-url declares it")
+	fl.StringVar(&o.from.Source, "source", "",
+		"Entry of the server's spec.sources to import from; --source-url declares it")
 	fl.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
 	arguments.Once(fl, "database", "source", "path")
 	fl.BoolVar(&o.from.Follow, "follow", false, "Keep taking new backups from the source until database cutover")
-	fl.BoolVar(&o.from.EnableBroker, "enable-broker", false, "Turn Service Broker on, for queues and query notifications; a group refuses that later")
-	fl.BoolVar(&o.from.ReadAll, "read-all", false, "Download and read every file of the source, whatever its name suggests")
+	fl.BoolVar(&o.from.EnableBroker, "enable-broker", false,
+		"Turn Service Broker on, for queues and query notifications; a group refuses that later")
+	fl.BoolVar(&o.from.ReadAll, "read-all", false,
+		"Download and read every file of the source, whatever its name suggests")
 	fl.BoolVar(&o.from.TrustNames, "trust-names", false,
 		"Skip newer files that are named like another database's backups; if a name misleads, the import lacks data")
 	o.store.AddTo(cmd)
@@ -136,7 +145,8 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 	setCertificateSecrets(from, o.certificateSecrets)
 	switch files := len(o.paths) > 0; {
 	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):
-		return exit.Errorf(exit.Usage, "name files, or a source", "files must not be combined with --source, --source-url, --path or --follow")
+		return exit.Errorf(exit.Usage, "name files, or a source",
+			"files must not be combined with --source, --source-url, --path or --follow")
 	case from.TrustNames && (files || from.ReadAll):
 		return exit.Errorf(exit.Usage, "leave out --trust-names",
 			"--trust-names must not be combined with files or --read-all, which read every file")
@@ -144,7 +154,8 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 		from.Upload = &v1alpha1.ImportUpload{}
 		return nil
 	case from.Source == "":
-		return exit.Errorf(exit.Usage, "for example: "+o.Command("database import", o.Name, "./Sales.bak"), "expected files, a folder or --source")
+		return exit.Errorf(exit.Usage, "for example: "+o.Command("database import", o.Name, "./Sales.bak"),
+			"expected files, a folder or --source")
 	}
 	// The object needs a name before the headers are read. The operator refuses a name that they do not have.
 	if from.Database == "" && o.newName == "" {
@@ -154,7 +165,8 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 		}
 	}
 	if from.Database == "/" {
-		return exit.Errorf(exit.Usage, "add --database with its name on the source", "a source without --path needs --database")
+		return exit.Errorf(exit.Usage, "add --database with its name on the source",
+			"a source without --path needs --database")
 	}
 	return nil
 }

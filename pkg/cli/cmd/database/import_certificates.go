@@ -46,7 +46,9 @@ func setCertificateSecrets(from *v1alpha1.DatabaseImportFrom, names []string) {
 }
 
 func addCertificateSecret(from *v1alpha1.DatabaseImportFrom, name string) {
-	from.AdditionalCertificateSecretRefs = append(from.AdditionalCertificateSecretRefs, v1alpha1.SecretReference{Name: name})
+	from.AdditionalCertificateSecretRefs = append(
+		from.AdditionalCertificateSecretRefs, v1alpha1.SecretReference{Name: name},
+	)
 }
 
 // secretsMissingIn returns the Secrets of --certificate-secret that an import does not name.
@@ -85,7 +87,8 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 // uploadID names the upload of files. An import that has got these files keeps its ID when certificates are added.
 func (im *importer) uploadID(files []upload.Local) string {
 	idWith := func(secret string) string {
-		return upload.ID(files, strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00"))
+		return upload.ID(files,
+			strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00"))
 	}
 
 	for i := range im.objects {
@@ -127,7 +130,8 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 	err := im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: name}, &secret)
 	if apierrors.IsNotFound(err) {
-		return exit.Errorf(exit.NotFound, lines(create, label), "there is no Secret %s in namespace %s", quoted, im.Namespace)
+		return exit.Errorf(exit.NotFound, lines(create, label), "there is no Secret %s in namespace %s",
+			quoted, im.Namespace)
 	}
 
 	if err != nil {

@@ -19,8 +19,12 @@ const certificateFlag = "--certificate-secret"
 
 func (w *world) addUsableSecret(name string, data map[string][]byte) {
 	w.Add(w.t, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelUsable: "true"}},
-		Data:       data,
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      name,
+			Labels:    map[string]string{v1alpha1.LabelUsable: "true"},
+		},
+		Data: data,
 	})
 }
 
@@ -40,7 +44,8 @@ func (w *world) wantSecrets(names ...string) {
 }
 
 func needingCertificate(d *v1alpha1.SQLServerDatabase) {
-	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportRestoring, v1alpha1.ReasonImportNeedsCertificate, "cannot restore Vault_2.trn")
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportRestoring, v1alpha1.ReasonImportNeedsCertificate,
+		"cannot restore Vault_2.trn")
 }
 
 // finishWithSecondCertificate makes the operator finish an import that names the Secret second.
@@ -69,7 +74,9 @@ func TestImport_RefusesAnUnusableCertificateBeforeItSendsAByte(t *testing.T) {
 	t.Parallel()
 
 	for says, change := range map[string]func(map[string][]byte){
-		"openssl pkcs12":      func(data map[string][]byte) { data[v1alpha1.ImportCertificateKey] = certfiles.Read(t, "first.pfx") },
+		"openssl pkcs12": func(data map[string][]byte) {
+			data[v1alpha1.ImportCertificateKey] = certfiles.Read(t, "first.pfx")
+		},
 		"password is missing": func(data map[string][]byte) { delete(data, v1alpha1.ImportPasswordKey) },
 	} {
 		w := newReceiving(t, goodPlan)

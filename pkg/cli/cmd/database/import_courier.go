@@ -25,17 +25,20 @@ import (
 const look = 500 * time.Millisecond
 
 const (
-	// patience is how long sessions are repeated without progress. It covers a failover, and the lock of a session whose connection broke.
+	// patience is how long sessions are repeated without progress. It covers a failover, and the lock of a session
+	// whose connection broke.
 	patience = 4 * upload.Silence
 	// mostFailures bounds the attempts after the pod has reported a failure.
 	mostFailures = 3
-	// lostAfter is how long the import may wait for files that were sent, before the pod is asked whether it still has them.
+	// lostAfter is how long the import may wait for files that were sent, before the pod is asked whether
+	// it still has them.
 	lostAfter = 30 * time.Second
 )
 
 // uploadReport has the figures of the files that one call has sent.
 type uploadReport struct {
-	// Bytes is the size of the files. SentBytes is less if an earlier call has sent a part, and more if bytes were sent again.
+	// Bytes is the size of the files. SentBytes is less if an earlier call has sent a part, and more if
+	// bytes were sent again.
 	Bytes     int64   `json:"bytes"`
 	SentBytes int64   `json:"sentBytes"`
 	Seconds   float64 `json:"seconds"`
@@ -54,7 +57,8 @@ type courier struct {
 	result  chan error
 	cancel  context.CancelFunc
 	trouble atomic.Pointer[error]
-	// began is the start of the newest delivery, and arrived its end if it has succeeded. busy is the time of all sessions, in nanoseconds.
+	// began is the start of the newest delivery, and arrived its end if it has succeeded. busy is the time of all
+	// sessions, in nanoseconds.
 	began, arrived time.Time
 	busy           atomic.Int64
 	// sentBefore is what earlier deliveries have sent, and sentElsewhere the part of it that went to other pods.
@@ -124,7 +128,8 @@ func (c *courier) startAll(ctx context.Context) {
 
 func (c *courier) start(ctx context.Context, session func(context.Context, upload.Exec) error) {
 	ctx, c.cancel = context.WithCancel(ctx)
-	c.result, c.began, c.arrived, c.sentBefore, c.tenth = make(chan error, 1), c.call.Factory.Clock().Now(), time.Time{}, c.sender.Sent.Load(), 0
+	c.result, c.began, c.arrived, c.sentBefore, c.tenth = make(chan error, 1), c.call.Factory.Clock().Now(),
+		time.Time{}, c.sender.Sent.Load(), 0
 	c.trouble.Store(nil)
 	exec := c.exec()
 	result := c.result
@@ -198,7 +203,8 @@ func (c *courier) stop() bool {
 	return c.ended(<-c.result) != nil
 }
 
-// tend keeps the files on their way to the replica that waits for them, and shows how far they are. It reports whether they are there.
+// tend keeps the files on their way to the replica that waits for them, and shows how far they are. It
+// reports whether they are there.
 func (c *courier) tend(ctx context.Context, d *v1alpha1.SQLServerDatabase) (there bool, _ error) {
 	if s := d.Status.Restore; !d.ImportAsked() && s.Replica != "" && s.Replica != c.pod {
 		c.moveTo(ctx, s.Replica)
@@ -240,7 +246,11 @@ func (c *courier) announce() {
 }
 
 func (c *courier) report() *uploadReport {
-	return &uploadReport{Bytes: c.sender.Bytes(), SentBytes: c.sender.Sent.Load(), Seconds: time.Duration(c.busy.Load()).Seconds()}
+	return &uploadReport{
+		Bytes:     c.sender.Bytes(),
+		SentBytes: c.sender.Sent.Load(),
+		Seconds:   time.Duration(c.busy.Load()).Seconds(),
+	}
 }
 
 func (c *courier) showTrouble() {
@@ -264,7 +274,9 @@ func (c *courier) show() {
 		return
 	}
 	percent, speed := reached*100/total, float64(sent)/max(c.call.Factory.Clock().Since(c.began).Seconds(), 0.001)
-	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left", humanize.Size(reached), humanize.Size(total), c.pod, humanize.Size(int64(speed)), humanize.Seconds(int64(float64(total-reached)/speed)))
+	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left",
+		humanize.Size(reached), humanize.Size(total), c.pod, humanize.Size(int64(speed)),
+		humanize.Seconds(int64(float64(total-reached)/speed)))
 	if c.call.Streams.StderrTTY {
 		c.trail.Step("%s  %s", c.trail.Bar(int(percent)), text)
 	} else if tenth := percent/10 + 1; tenth != c.tenth {
@@ -303,17 +315,25 @@ func (c *courier) explain(err error) error {
 	case errors.Is(err, upload.ErrChanged):
 		return exit.With(exit.Refused, "wait until it is complete, and run the command again", err)
 	case errors.Is(err, cluster.ErrOldManager):
-		return exit.Errorf(exit.Incompatible, "upgrade the operator if it is older too, and then: "+call.Command("restart", call.Name),
+		return exit.Errorf(exit.Incompatible,
+			"upgrade the operator if it is older too, and then: "+call.Command("restart", call.Name),
 			"%s runs an older instance manager, which cannot receive files", c.pod)
 	case errors.Is(err, cluster.ErrExecForbidden):
-		return exit.With(exit.Forbidden, "ask an administrator for get and create on pods/exec in namespace "+call.Namespace+", or import from an object store with --source", err)
+		return exit.With(exit.Forbidden,
+			"ask an administrator for get and create on pods/exec in namespace "+call.Namespace+
+				", or import from an object store with --source", err)
 	case refused && refusal.Room != nil:
 		r := refusal.Room
 		size := (r.Total+r.Needed-r.Spare)*5/4>>30 + 1
-		return exit.Errorf(exit.Refused, "enlarge it, with room for the database too: "+call.Command("resize", call.Name, "--"+v1alpha1.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size)),
-			"the files need %s on the %s volume of %s, which can spare %s", humanize.Size(r.Needed), r.Volume, c.pod, humanize.Size(max(r.Spare, 0)))
+		return exit.Errorf(exit.Refused,
+			"enlarge it, with room for the database too: "+call.Command(
+				"resize", call.Name, "--"+v1alpha1.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size),
+			),
+			"the files need %s on the %s volume of %s, which can spare %s",
+			humanize.Size(r.Needed), r.Volume, c.pod, humanize.Size(max(r.Spare, 0)))
 	case refused && (refusal.Reason == upload.ReasonBusy || refusal.Reason == upload.ReasonTaken):
-		return exit.Errorf(exit.Conflict, call.Command("database list", call.Name), "cannot send the files to %s: %w", c.pod, err)
+		return exit.Errorf(exit.Conflict, call.Command("database list", call.Name), "cannot send the files to %s: %w",
+			c.pod, err)
 	}
 	return exit.Errorf(exit.Unexpected, again, "cannot send the files to %s: %w", c.pod, err)
 }

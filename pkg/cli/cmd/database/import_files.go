@@ -33,14 +33,17 @@ func (im *importer) fromFiles(ctx context.Context) error {
 		return err
 	}
 	if im.Group != nil && im.Group.Status.PrimaryReplica == "" {
-		return exit.Errorf(exit.Refused, im.Command("status", im.Name), "cannot import into %s: it has no primary now", im.Name)
+		return exit.Errorf(exit.Refused, im.Command("status", im.Name), "cannot import into %s: it has no primary now",
+			im.Name)
 	}
 	id := im.uploadID(files)
 	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
 		return err
 	}
 	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
-		return d.Annotations[annotationUpload] == id && d.DeletionTimestamp == nil && (phaseOf(&d) == v1alpha1.RestoreRunning || phaseOf(&d) == v1alpha1.RestoreDone)
+		return d.Annotations[annotationUpload] == id &&
+			d.DeletionTimestamp == nil &&
+			(phaseOf(&d) == v1alpha1.RestoreRunning || phaseOf(&d) == v1alpha1.RestoreDone)
 	})
 	if i >= 0 {
 		return im.again(ctx, &im.objects[i])
@@ -91,7 +94,8 @@ func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) er
 	}
 	im.note(d)
 	p := im.newPlan(d.DatabaseName())
-	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing", d.Name)
+	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
+		d.Name)
 	im.ShowDryRun(p, im.result, "")
 	return nil
 }
@@ -105,7 +109,10 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 		return backup.RestorePlan{}, err
 	}
 	plan, err := im.ask(ctx)
-	if err != nil || plan.Database != "" || len(plan.Obstacles) > 0 || (!im.Dry() && im.newName+im.from.Database != "") {
+	if err != nil ||
+		plan.Database != "" ||
+		len(plan.Obstacles) > 0 ||
+		(!im.Dry() && im.newName+im.from.Database != "") {
 		return plan, err
 	}
 	im.trail.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
@@ -132,7 +139,8 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 	}
 	if name == "" {
 		return nil, exit.Errorf(exit.Usage, "add --database with its name on the source",
-			"cannot read the name of the database: the backup is encrypted, and the certificate is installed only when the import starts")
+			"cannot read the name of the database: the backup is encrypted, and the certificate is installed only "+
+				"when the import starts")
 	}
 	return im.declare(ctx, name, im.describe(plan, name), func() error { return nil })
 }
@@ -142,11 +150,18 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
-	plan, err := managers.ImportPlan(ctx, im.Namespace, im.files.pod, upload.PlanQuery{ID: im.files.sender.ID, Name: im.newName, Database: im.from.Database})
+	plan, err := managers.ImportPlan(ctx, im.Namespace, im.files.pod, upload.PlanQuery{
+		ID:       im.files.sender.ID,
+		Name:     im.newName,
+		Database: im.from.Database,
+	})
 	if errors.Is(err, cluster.ErrManagersForbidden) {
-		return plan, exit.With(exit.Forbidden, "ask an administrator for get on pods/proxy in namespace "+im.Namespace, err)
+		return plan, exit.With(exit.Forbidden, "ask an administrator for get on pods/proxy in namespace "+im.Namespace,
+			err)
 	} else if err != nil {
-		return plan, exit.With(cmp.Or(exit.Of(ctx.Err()), exit.Unexpected), "run the same command again; if the server is not ready: "+im.Command("status", im.Name), fmt.Errorf("cannot check the files on %s: %w", im.files.pod, err))
+		return plan, exit.With(cmp.Or(exit.Of(ctx.Err()), exit.Unexpected),
+			"run the same command again; if the server is not ready: "+im.Command("status", im.Name),
+			fmt.Errorf("cannot check the files on %s: %w", im.files.pod, err))
 	}
 	return plan, nil
 }
@@ -156,7 +171,8 @@ func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDat
 	var texts, hints []string
 	for _, o := range plan.Obstacles {
 		switch {
-		case o.Reason == backup.ObstacleCertificate && im.mayBringCertificate(o, seen): // the operator installs it later
+		// the operator installs it later
+		case o.Reason == backup.ObstacleCertificate && im.mayBringCertificate(o, seen):
 			continue
 		case o.Reason == backup.ObstacleCertificate:
 			o.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
@@ -190,14 +206,20 @@ func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan 
 	p := im.newPlan(name)
 	s := im.files.sender
 	report := cmp.Or(plan.Import, &backup.ImportReport{})
-	p.Add("files", "%s with %s, sent to %s and deleted there afterwards", humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
+	p.Add("files", "%s with %s, sent to %s and deleted there afterwards",
+		humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
 	if plan.Import == nil && len(plan.Obstacles) == 0 {
 		p.Add("checks", "SQL Server reads the headers once the whole files are sent")
 	} else if plan.Import == nil {
-		p.Add("checks", "the headers are encrypted; SQL Server reads them once the certificate is installed and the files are sent")
+		p.Add("checks",
+			"the headers are encrypted; SQL Server reads them once the certificate is installed and the files are sent")
 	} else {
-		p.Add("from", "%s", backups.Printable(fmt.Sprintf("database %s of %s; the newest backup that the headers show was finished at %s by its clock", plan.Database, report.Server, report.Last.Finished)))
-		p.Detail("space", "%s for the database on %s, which has %s free", humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
+		p.Add("from", "%s", backups.Printable(fmt.Sprintf(
+			"database %s of %s; the newest backup that the headers show was finished at %s by its clock",
+			plan.Database, report.Server, report.Last.Finished,
+		)))
+		p.Detail("space", "%s for the database on %s, which has %s free",
+			humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
 	}
 	for _, text := range report.LeftOut {
 		p.Add("left out", "%s", backups.Printable(text))

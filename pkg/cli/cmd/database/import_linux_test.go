@@ -30,7 +30,8 @@ type roomy struct{ spool.Directory }
 
 func (roomy) Space() (spool.Space, error) { return spool.Space{Total: 100 << 20, Free: 50 << 20}, nil }
 
-// receiving is a world whose pods run the real receiver. When a pod has the whole upload, the import gets the state after.
+// receiving is a world whose pods run the real receiver. When a pod has the whole upload, the import gets
+// the state after.
 type receiving struct {
 	*world
 	file  string
@@ -48,7 +49,12 @@ func newReceiving(t *testing.T, plan backup.RestorePlan) *receiving {
 // newReceivingFrom gives a new object the state first.
 func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha1.SQLServerDatabase)) *receiving {
 	t.Helper()
-	w := &receiving{world: newWorld(t, first), file: filepath.Join(t.TempDir(), "export 1.bak"), disks: map[string]roomy{}, after: done}
+	w := &receiving{
+		world: newWorld(t, first),
+		file:  filepath.Join(t.TempDir(), "export 1.bak"),
+		disks: map[string]roomy{},
+		after: done,
+	}
 	if err := os.WriteFile(w.file, append([]byte("TAPE"), make([]byte, fileBytes-4)...), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -86,20 +92,28 @@ func (w *receiving) wantNothingLeft() {
 }
 
 func waiting(d *v1alpha1.SQLServerDatabase) {
-	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportWaitingForFiles, v1alpha1.ReasonWaitingForUpload, "sales-0 waits for the backup files")
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportWaitingForFiles, v1alpha1.ReasonWaitingForUpload,
+		"sales-0 waits for the backup files")
 }
 
-var goodPlan = backup.RestorePlan{Replica: "sales-0", Database: "Shop", Import: &backup.ImportReport{Server: "WIN1"}, Notes: []string{"SIMPLE becomes FULL"}}
+var goodPlan = backup.RestorePlan{
+	Replica:  "sales-0",
+	Database: "Shop",
+	Import:   &backup.ImportReport{Server: "WIN1"},
+	Notes:    []string{"SIMPLE becomes FULL"},
+}
 
 func TestImport_TakesTheNameFromTheHeader_AndActsOnce(t *testing.T) {
 	t.Parallel()
 	w := newReceiving(t, goodPlan)
-	out := w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "Import database Shop", "SIMPLE becomes FULL", "missing what the other server", "nothing was changed")
+	out := w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "Import database Shop", "SIMPLE becomes FULL",
+		"missing what the other server", "nothing was changed")
 	if plan, _, _ := strings.Cut(out, "no confirmation needed"); strings.Count(plan, "\n") > 10 {
 		t.Errorf("the plan is too long:\n%s", plan)
 	}
 	w.wantNothingLeft()
-	w.wants(exit.OK, []string{"import", w.file}, "2.0MB sent to sales-0", "Shop imported on sales-0", "user web has no login", "sql sales -d Shop", "backup configure")
+	w.wants(exit.OK, []string{"import", w.file}, "2.0MB sent to sales-0", "Shop imported on sales-0",
+		"user web has no login", "sql sales -d Shop", "backup configure")
 	if d := w.object(); d.Spec.Name != "Shop" || d.Spec.ImportFrom.Upload == nil {
 		t.Errorf("the object has %+v", d.Spec)
 	}
@@ -109,7 +123,10 @@ func TestImport_TakesTheNameFromTheHeader_AndActsOnce(t *testing.T) {
 
 func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 	t.Parallel()
-	locked := backup.RestorePlan{Replica: "sales-0", Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}}}
+	locked := backup.RestorePlan{
+		Replica:   "sales-0",
+		Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}},
+	}
 	w := newReceiving(t, locked)
 	secret := &corev1.Secret{Data: certfiles.SecretData(t, "first")}
 	secret.Namespace = "prod"
@@ -121,7 +138,8 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 	w.wantNothingLeft()
 	locked.Database = "Shop"
 	w.plan(locked)
-	w.wants(exit.OK, []string{"import", w.file, "--certificate-secret", "keys", "--database", "Shop"}, "once the certificate is installed", "Shop imported")
+	w.wants(exit.OK, []string{"import", w.file, "--certificate-secret", "keys", "--database", "Shop"},
+		"once the certificate is installed", "Shop imported")
 }
 
 func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
@@ -130,23 +148,46 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 		code    exit.Code
 		prepare func(*receiving)
 	}{
-		"is a .zip archive": {code: exit.Refused, prepare: func(w *receiving) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) }},
-		"no such file":      {code: exit.NotFound, prepare: func(w *receiving) { _ = os.Remove(w.file) }},
-		"which can spare 40MB hint: enlarge it, with room for the database too: kubectl mssql resize sales --storage": {code: exit.Refused, prepare: func(w *receiving) { _ = os.Truncate(w.file, 41<<20) }},
-		"several databases hint: name one in --database": {code: exit.Refused, prepare: func(w *receiving) {
-			w.plan(backup.RestorePlan{Obstacles: []backup.Obstacle{{Message: "several databases", Remedy: "name one in importFrom.database"}}})
-		}},
-		"cannot import Shop: it is damaged": {code: exit.Refused, prepare: func(w *receiving) {
-			w.after = func(d *v1alpha1.SQLServerDatabase) {
-				set(d, v1alpha1.RestoreFailed, "", v1alpha1.ReasonImportFailed, "it is damaged")
-			}
-		}},
-		"get and create on pods/exec in namespace prod": {code: exit.Forbidden, prepare: func(w *receiving) { w.Forbid("create", "pods/exec") }},
-		"sales-0 runs an older instance manager": {code: exit.Incompatible, prepare: func(w *receiving) {
-			w.Exec("sales-0", func(context.Context, io.Reader, io.Writer) error {
-				return errors.New(`error: unknown command "receive" for "kubectl mssql instance"`)
-			})
-		}},
+		"is a .zip archive": {
+			code:    exit.Refused,
+			prepare: func(w *receiving) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) },
+		},
+		"no such file": {code: exit.NotFound, prepare: func(w *receiving) { _ = os.Remove(w.file) }},
+		"which can spare 40MB hint: enlarge it, with room for the database too: kubectl mssql resize sales --storage": {
+			code:    exit.Refused,
+			prepare: func(w *receiving) { _ = os.Truncate(w.file, 41<<20) },
+		},
+		"several databases hint: name one in --database": {
+			code: exit.Refused,
+			prepare: func(w *receiving) {
+				w.plan(backup.RestorePlan{
+					Obstacles: []backup.Obstacle{{
+						Message: "several databases",
+						Remedy:  "name one in importFrom.database",
+					}},
+				})
+			},
+		},
+		"cannot import Shop: it is damaged": {
+			code: exit.Refused,
+			prepare: func(w *receiving) {
+				w.after = func(d *v1alpha1.SQLServerDatabase) {
+					set(d, v1alpha1.RestoreFailed, "", v1alpha1.ReasonImportFailed, "it is damaged")
+				}
+			},
+		},
+		"get and create on pods/exec in namespace prod": {
+			code:    exit.Forbidden,
+			prepare: func(w *receiving) { w.Forbid("create", "pods/exec") },
+		},
+		"sales-0 runs an older instance manager": {
+			code: exit.Incompatible,
+			prepare: func(w *receiving) {
+				w.Exec("sales-0", func(context.Context, io.Reader, io.Writer) error {
+					return errors.New(`error: unknown command "receive" for "kubectl mssql instance"`)
+				})
+			},
+		},
 	} {
 		t.Run(says[:12], func(t *testing.T) {
 			t.Parallel()
@@ -187,7 +228,8 @@ func TestImport_OfAFileWhoseStartTellsNothing_HasADryRun_AndIsDeclaredFirstWithA
 		}
 		return in
 	}
-	w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "needs the whole files", "Import database Shop", "nothing was changed")
+	w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "needs the whole files", "Import database Shop",
+		"nothing was changed")
 	w.wantNothingLeft()
 	w.plan(backup.RestorePlan{})
 	w.wants(exit.OK, []string{"import", w.file, "--database", "Shop"}, "once the whole files are sent", "Shop imported")
@@ -207,7 +249,8 @@ func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 		}
 		return in
 	}
-	w.wants(exit.OK, []string{"import", w.file}, "trying again", "the primary is now sales-1", "Shop imported on sales-1")
+	w.wants(exit.OK, []string{"import", w.file}, "trying again", "the primary is now sales-1",
+		"Shop imported on sales-1")
 	if left, _ := w.disks["sales-0"].List(""); len(left) > 0 {
 		t.Errorf("the former primary has %v", left)
 	}

@@ -25,7 +25,9 @@ const (
 )
 
 func named(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
-	if i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
+		return strings.EqualFold(d.DatabaseName(), name)
+	}); i >= 0 {
 		return &all[i]
 	}
 	return nil
@@ -44,12 +46,18 @@ func phaseOf(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 
 // disposable reports whether deleting an object loses nothing that a person has written, and drops no database.
 func disposable(d *v1alpha1.SQLServerDatabase) bool {
-	return metav1.HasAnnotation(d.ObjectMeta, v1alpha1.AnnotationImportReason) && d.Spec.DeletionPolicy != v1alpha1.DeletionDelete
+	return metav1.HasAnnotation(d.ObjectMeta, v1alpha1.AnnotationImportReason) &&
+		d.Spec.DeletionPolicy != v1alpha1.DeletionDelete
 }
 
-// declare shows the plan, and creates the object for a database or takes the one that waits for this import. It returns nil after a
-// dry run. before runs when the plan is accepted.
-func (im *importer) declare(ctx context.Context, name string, p *change.Plan, before func() error) (*v1alpha1.SQLServerDatabase, error) {
+// declare shows the plan, and creates the object for a database or takes the one that waits for this import. It returns
+// nil after a dry run. before runs when the plan is accepted.
+func (im *importer) declare(
+	ctx context.Context,
+	name string,
+	p *change.Plan,
+	before func() error,
+) (*v1alpha1.SQLServerDatabase, error) {
 	seen := named(im.objects, name)
 	want, err := im.object(ctx, seen, name)
 	if err != nil {
@@ -103,8 +111,13 @@ func (im *importer) applyObject(
 	return want, nil
 }
 
-// object returns the object as it must be. It has no UID if it must be created, which may be in the place of a failed one.
-func (im *importer) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, name string) (*v1alpha1.SQLServerDatabase, error) {
+// object returns the object as it must be. It has no UID if it must be created, which may be in the place
+// of a failed one.
+func (im *importer) object(
+	ctx context.Context,
+	seen *v1alpha1.SQLServerDatabase,
+	name string,
+) (*v1alpha1.SQLServerDatabase, error) {
 	d := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:   im.Namespace,
@@ -121,17 +134,21 @@ func (im *importer) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase
 	case seen == nil:
 		d.Name, d.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
 	case seen.DeletionTimestamp != nil:
-		err = exit.Errorf(exit.Conflict, "run the command again when it is gone", "cannot import %s: its object %s is being deleted", printed, seen.Name)
+		err = exit.Errorf(exit.Conflict, "run the command again when it is gone",
+			"cannot import %s: its object %s is being deleted", printed, seen.Name)
 	case phaseOf(seen) == v1alpha1.RestoreFailed && disposable(seen):
 		d.Name = seen.Name
 		d.Spec.Name = name
 	case im.continues(seen):
 		d = seen.DeepCopy()
 	case phaseOf(seen) == v1alpha1.RestoreRunning, phaseOf(seen) == v1alpha1.RestoreFailed:
-		err = exit.Errorf(exit.Conflict, "use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
-			"cannot import %s: its object %s has another import, of other files or with other flags", printed, seen.Name)
+		err = exit.Errorf(exit.Conflict,
+			"use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
+			"cannot import %s: its object %s has another import, of other files or with other flags",
+			printed, seen.Name)
 	default:
-		err = exit.Errorf(exit.Refused, "choose another name with --new-name", "cannot import %s: %s has a database of that name, and an import never replaces one", printed, im.Name)
+		err = exit.Errorf(exit.Refused, "choose another name with --new-name",
+			"cannot import %s: %s has a database of that name, and an import never replaces one", printed, im.Name)
 	}
 	if im.files != nil {
 		metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationUpload, im.files.sender.ID)
@@ -142,7 +159,9 @@ func (im *importer) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase
 // continues reports whether an object has the import that this call asks for.
 func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 	switch phase, has := phaseOf(d), d.Spec.ImportFrom; {
-	case phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone, im.from.EnableBroker && !has.EnableBroker, im.files == nil && im.from.ReadAll && !has.ReadAll:
+	case phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone,
+		im.from.EnableBroker && !has.EnableBroker,
+		im.files == nil && im.from.ReadAll && !has.ReadAll:
 		return false
 	case phase == v1alpha1.RestoreDone && len(im.secretsMissingIn(has)) > 0:
 		return false
@@ -152,7 +171,8 @@ func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 		asked.CertificateSecretRef = has.CertificateSecretRef
 		return has.Same(&asked)
 	default:
-		// An object from Git names the database and the certificate itself. One that has got other files never takes these.
+		// An object from Git names the database and the certificate itself. One that has got other files
+		// never takes these.
 		return has.Upload != nil && awaitsFiles(d) && d.Annotations[annotationUpload] == "" &&
 			(im.from.Database == "" || im.from.Database == has.Database)
 	}
@@ -162,10 +182,12 @@ func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	trial := d.DeepCopy()
 	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
-		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older, and cannot import databases")
+		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+			"the operator in this cluster is older, and cannot import databases")
 	}
 	if from := trial.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
-		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older, and does not know --enable-broker")
+		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+			"the operator in this cluster is older, and does not know --enable-broker")
 	}
 	if err := im.checkSecretsAreKept(trial.Spec.ImportFrom); err != nil {
 		return err
@@ -173,7 +195,8 @@ func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) e
 	im.created = true
 	err := im.Create(ctx, d)
 	if exit.Of(err) == exit.Conflict {
-		return exit.Errorf(exit.Conflict, "run the command again", "cannot create the object %s: another command has just created it", d.Name)
+		return exit.Errorf(exit.Conflict, "run the command again",
+			"cannot create the object %s: another command has just created it", d.Name)
 	}
 	return err
 }

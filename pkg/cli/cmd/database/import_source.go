@@ -26,7 +26,9 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 	p := im.newPlan(name)
 	p.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
 	if isNew {
-		p.Add("source", "%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; nothing restarts", im.from.Source, im.Name)
+		p.Add("source",
+			"%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; "+
+				"nothing restarts", im.from.Source, im.Name)
 	}
 	if seen := named(im.objects, name); !im.from.ReadAll && (seen == nil || phaseOf(seen) == v1alpha1.RestoreFailed) {
 		im.addUnread(ctx, p, store, cmp.Or(foreign.NameIn(im.from.Database), name))
@@ -34,7 +36,9 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 	im.addOutcome(p, name)
 	entry := v1alpha1.SourceSpec{Name: im.from.Source, StoreSpec: *store}
 	if isNew {
-		if err := im.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) { s.Sources = append(s.Sources, entry) }); err != nil {
+		if err := im.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
+			s.Sources = append(s.Sources, entry)
+		}); err != nil {
 			return err
 		}
 	}
@@ -50,15 +54,20 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 	return im.watch(ctx, d)
 }
 
-// source returns the store to import from, and whether it must be declared. An entry that exists is never changed, because other
-// imports may follow it.
-func (im *importer) source(ctx context.Context, given *v1alpha1.StoreSpec) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
+// source returns the store to import from, and whether it must be declared. An entry that exists is never changed,
+// because other imports may follow it.
+func (im *importer) source(
+	ctx context.Context,
+	given *v1alpha1.StoreSpec,
+) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
 	all := backups.Of(&im.Call).Spec.Sources
 	i := slices.IndexFunc(all, func(s v1alpha1.SourceSpec) bool { return s.Name == im.from.Source })
 	switch {
 	case i >= 0 && given != nil && !sameStore(given, &all[i].StoreSpec):
-		return nil, false, exit.Errorf(exit.Conflict, "choose another name for --source, or leave out the flags --source-…",
-			"%s has a source %s already, which is %s with other settings", im.Name, im.from.Source, backups.Describe(&all[i].StoreSpec))
+		return nil, false, exit.Errorf(exit.Conflict,
+			"choose another name for --source, or leave out the flags --source-…",
+			"%s has a source %s already, which is %s with other settings",
+			im.Name, im.from.Source, backups.Describe(&all[i].StoreSpec))
 	case i >= 0:
 		return &all[i].StoreSpec, false, nil
 	case given == nil:
@@ -92,7 +101,10 @@ func (im *importer) addSource(ctx context.Context, s v1alpha1.SourceSpec) error 
 }
 
 func (im *importer) newPlan(name string) *change.Plan {
-	return &change.Plan{Title: "Import database " + backups.Printable(name) + " into " + im.Namespace + "/" + im.Name, Level: change.Reversible}
+	return &change.Plan{
+		Title: "Import database " + backups.Printable(name) + " into " + im.Namespace + "/" + im.Name,
+		Level: change.Reversible,
+	}
 }
 
 // addOutcome adds what is the same for files and for a source.
@@ -100,9 +112,12 @@ func (im *importer) addOutcome(p *change.Plan, name string) {
 	printed := backups.Printable(name)
 	switch {
 	case im.from.Follow:
-		p.Add("result", "%s stays RESTORING and takes each new backup, until: %s", printed, im.Command("database cutover", im.Name, name))
+		p.Add("result", "%s stays RESTORING and takes each new backup, until: %s",
+			printed, im.Command("database cutover", im.Name, name))
 	case im.Group != nil:
-		p.Add("result", "%s is restored on the primary, and joins the group in the recovery model FULL; if that has a price, you are asked", printed)
+		p.Add("result",
+			"%s is restored on the primary, and joins the group in the recovery model FULL; "+
+				"if that has a price, you are asked", printed)
 	default:
 		p.Add("result", "%s is restored on %s", printed, im.Name)
 	}

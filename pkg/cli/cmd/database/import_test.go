@@ -36,8 +36,13 @@ func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 				return
 			}
 			d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestRunning}
-			set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonWaitingForLastBackup, "no last backup yet")
-			d.Import().Cutover = &v1alpha1.ImportCutoverStatus{Statement: "BACKUP LOG [Shop] WITH NORECOVERY;", Undo: "RESTORE DATABASE [Shop];", RequestedAt: metav1.Now()}
+			set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonWaitingForLastBackup,
+				"no last backup yet")
+			d.Import().Cutover = &v1alpha1.ImportCutoverStatus{
+				Statement:   "BACKUP LOG [Shop] WITH NORECOVERY;",
+				Undo:        "RESTORE DATABASE [Shop];",
+				RequestedAt: metav1.Now(),
+			}
 			if q.AllowDataLoss || q.Kind == v1alpha1.RequestJoin {
 				done(d)
 			}
@@ -83,27 +88,45 @@ func (w *world) wants(code exit.Code, args []string, parts ...string) string {
 	return out
 }
 
-func set(d *v1alpha1.SQLServerDatabase, phase v1alpha1.RestorePhase, stage v1alpha1.ImportStage, reason, message string) {
+func set(
+	d *v1alpha1.SQLServerDatabase,
+	phase v1alpha1.RestorePhase,
+	stage v1alpha1.ImportStage,
+	reason, message string,
+) {
 	if d.Status.Restore == nil {
 		last := &v1alpha1.ImportedBackup{File: "9.trn", FinishedAt: "2026-12-17 15:00:00"}
-		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Replica: "sales-0", Import: &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom, Server: "WIN1", LastBackup: last}}
+		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{
+			Replica: "sales-0",
+			Import:  &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom, Server: "WIN1", LastBackup: last},
+		}
 	}
 	d.Status.Restore.Phase, d.Import().Stage = phase, stage
-	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message, ObservedGeneration: 1}}
+	d.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionReady,
+		Status:             metav1.ConditionFalse,
+		Reason:             reason,
+		Message:            message,
+		ObservedGeneration: 1,
+	}}
 }
 
 func done(d *v1alpha1.SQLServerDatabase) {
 	set(d, v1alpha1.RestoreDone, "", "AsExpected", "it is in the group")
 	now := metav1.Now()
-	d.Status.Conditions[0].Status, d.Status.Differences, d.Status.Restore.CompletedAt = metav1.ConditionTrue, []string{"user web has no login"}, &now
+	d.Status.Conditions[0].Status, d.Status.Differences, d.Status.Restore.CompletedAt = metav1.ConditionTrue,
+		[]string{"user web has no login"}, &now
 }
 
 func following(d *v1alpha1.SQLServerDatabase) {
-	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonFollowing, "it has the backups up to 9.trn")
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonFollowing,
+		"it has the backups up to 9.trn")
 }
 
 func fromSource(more ...string) []string {
-	return append([]string{"import", "--source", "old", "--source-url", "s3://sql/old", "--path", "WIN1/Shop/"}, more...)
+	return append([]string{
+		"import", "--source", "old", "--source-url", "s3://sql/old", "--path", "WIN1/Shop/",
+	}, more...)
 }
 
 func TestImport_Usage(t *testing.T) {
@@ -112,8 +135,14 @@ func TestImport_Usage(t *testing.T) {
 	w.wants(exit.Usage, []string{"import"}, "expected files, a folder or --source")
 	w.wants(exit.Usage, []string{"import", "a.bak", "--follow"}, "must not be combined")
 	w.wants(exit.Usage, []string{"import", "--source", "old"}, "needs --database")
-	w.wants(exit.NotFound, []string{"import", "--source", "old", "-d", "Shop"}, "sales has no source old", "--source-url")
-	w.wants(exit.NotFound, fromSource("--certificate-secret", "tde"), "there is no Secret tde", v1alpha1.LabelUsable+"=true")
+	w.wants(exit.NotFound, []string{"import", "--source", "old", "-d", "Shop"}, "sales has no source old",
+		"--source-url")
+	w.wants(
+		exit.NotFound,
+		fromSource("--certificate-secret", "tde"),
+		"there is no Secret tde",
+		v1alpha1.LabelUsable+"=true",
+	)
 	w.wants(exit.OK, fromSource("--dry-run"), "old is added to spec.sources", "nothing was changed")
 	if len(w.Writes()) > 0 {
 		t.Errorf("wrote %v", w.Writes())
@@ -126,26 +155,35 @@ func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 	for range 2 {
 		w.wants(exit.OK, fromSource("--follow"), "up to 9.trn", "database cutover sales Shop")
 	}
-	if sources, _, _ := unstructured.NestedSlice(w.Get("sqlserveravailabilitygroups", "prod", "sales").Object, "spec", "sources"); len(sources) != 1 {
+	if sources, _, _ := unstructured.NestedSlice(
+		w.Get("sqlserveravailabilitygroups", "prod", "sales").Object, "spec", "sources",
+	); len(sources) != 1 {
 		t.Errorf("the sources are %v", sources)
 	}
 	w.wants(exit.Conflict, fromSource(), "has another import", "database cancel sales Shop")
-	w.wants(exit.Conflict, []string{"import", "--source", "old", "--source-url", "s3://other", "-d", "Shop"}, "has a source old already")
-	if _, out, _ := run(t, w.API, "status", "sales"); !strings.Contains(out, "Imports") || !strings.Contains(out, "up to 9.trn") {
+	w.wants(exit.Conflict, []string{
+		"import", "--source", "old", "--source-url", "s3://other", "-d", "Shop",
+	}, "has a source old already")
+	if _, out, _ := run(t, w.API, "status", "sales"); !strings.Contains(out, "Imports") ||
+		!strings.Contains(out, "up to 9.trn") {
 		t.Errorf("status says:\n%s", out)
 	}
 	w.wants(exit.OK, []string{"list"}, "Shop: it has the backups up to 9.trn")
 
-	if out := w.wants(exit.OK, []string{"cutover", "shop", "--wait=false"}, "Run this on WIN1", "RESTORE DATABASE [Shop];"); out != "BACKUP LOG [Shop] WITH NORECOVERY;\n" {
+	if out := w.wants(
+		exit.OK, []string{"cutover", "shop", "--wait=false"}, "Run this on WIN1", "RESTORE DATABASE [Shop];",
+	); out != "BACKUP LOG [Shop] WITH NORECOVERY;\n" {
 		t.Errorf("standard output is not the statement alone: %q", out)
 	}
 	request := w.object().Status.LastRequest.ID
-	w.wants(exit.Timeout, []string{"cutover", "Shop", "--timeout=1s"}, "annotate sqldb shop -n prod "+v1alpha1.AnnotationRequest+"-")
+	w.wants(exit.Timeout, []string{"cutover", "Shop", "--timeout=1s"},
+		"annotate sqldb shop -n prod "+v1alpha1.AnnotationRequest+"-")
 	w.wants(exit.NotConfirmed, []string{"cutover", "Shop", "--allow-data-loss", "--yes"}, "--confirm=Shop")
 	if w.object().Status.LastRequest.ID != request {
 		t.Error("the request was sent again")
 	}
-	w.wants(exit.OK, []string{"cutover", "Shop", "--allow-data-loss", "--confirm=Shop"}, "recovered without a last backup", "after the request", "it is in the group")
+	w.wants(exit.OK, []string{"cutover", "Shop", "--allow-data-loss", "--confirm=Shop"},
+		"recovered without a last backup", "after the request", "it is in the group")
 	w.wants(exit.Refused, []string{"cancel", "Shop", "--yes"}, "it has finished")
 }
 
@@ -161,7 +199,8 @@ func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
-		set(d, v1alpha1.RestoreRunning, v1alpha1.ImportBlocked, v1alpha1.ReasonImportBlocked, "there are no files; check importFrom.path")
+		set(d, v1alpha1.RestoreRunning, v1alpha1.ImportBlocked, v1alpha1.ReasonImportBlocked,
+			"there are no files; check importFrom.path")
 	})
 	if w.wants(exit.Refused, fromSource(), "there are no files; check --path"); w.object() != nil {
 		t.Fatal("the object is left")

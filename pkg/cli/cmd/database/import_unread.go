@@ -18,12 +18,15 @@ import (
 // listTimeout is how long this machine tries to list a source. Often only the pods can reach it.
 const listTimeout = 15 * time.Second
 
-// list uses only the source's own Secret. The keys in the environment must not go to an address that another person has declared.
+// list uses only the source's own Secret. The keys in the environment must not go to an address that
+// another person has declared.
 func (im *importer) list(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	inCluster := strings.Contains(strings.ReplaceAll(source.Location().Host(), ":", ".")+".", ".svc.")
-	if keys, _ := source.References(); inCluster || keys == nil || im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: keys.Name}, &corev1.Secret{}) != nil {
+	if keys, _ := source.References(); inCluster ||
+		keys == nil ||
+		im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: keys.Name}, &corev1.Secret{}) != nil {
 		return nil, false
 	}
 	s, err := backups.OpenAsPods(ctx, im.Client, im.Namespace, source)

@@ -19,7 +19,9 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t 
 	t.Parallel()
 	memory := s3mem.New()
 	err := memory.CreateBucket("sql")
-	for _, name := range []string{"Shop_20261201_0100.bak", "HR_20261201_0200.bak", "Shop_20261202_0100.bak", "HR_20261202_0200.bak", "notes.txt"} {
+	for _, name := range []string{
+		"Shop_20261201_0100.bak", "HR_20261201_0200.bak", "Shop_20261202_0100.bak", "HR_20261202_0200.bak", "notes.txt",
+	} {
 		if err == nil {
 			_, err = memory.PutObject("sql", "old/"+name, map[string]string{}, strings.NewReader("backup"), 6, nil)
 		}
@@ -46,10 +48,19 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t 
 	} {
 		w := newWorld(t, done)
 		w.Add(t, &corev1.Secret{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "keys"},
-			Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")},
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "keys"},
+			Data: map[string][]byte{
+				backup.KeyAccessKeyID:     []byte("id"),
+				backup.KeySecretAccessKey: []byte("hush"),
+			},
 		})
-		w.wants(exit.OK, strings.Fields("import -d Shop --source old --source-region us-east-1 --source-secret keys --source-endpoint "+store.URL+" --source-url "+flags), c.says...)
+		w.wants(
+			exit.OK,
+			strings.Fields("import -d Shop --source old --source-region us-east-1 --source-secret keys "+
+				"--source-endpoint "+store.URL+" --source-url "+flags),
+			c.says...,
+		)
 		d := w.object()
 		if (d != nil && d.Spec.ImportFrom.TrustNames) != c.trusted {
 			t.Errorf("%q: the object is %+v", flags, d)

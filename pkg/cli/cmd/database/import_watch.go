@@ -53,13 +53,19 @@ func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
 
 // awaitsFiles reports whether an upload is wanted, or is about to be.
 func awaitsFiles(d *v1alpha1.SQLServerDatabase) bool {
-	return d.ImportAsked() || (phaseOf(d) == v1alpha1.RestoreRunning && (d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == ""))
+	return d.ImportAsked() ||
+		(phaseOf(d) == v1alpha1.RestoreRunning &&
+			(d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == ""))
 }
 
 var errCanceled = errors.New("was canceled")
 
 // poll calls look with each state of an object that still asks for its import, and returns the last one.
-func (w *importWatch) poll(ctx context.Context, d *v1alpha1.SQLServerDatabase, look func(*v1alpha1.SQLServerDatabase) (bool, error)) (*v1alpha1.SQLServerDatabase, error) {
+func (w *importWatch) poll(
+	ctx context.Context,
+	d *v1alpha1.SQLServerDatabase,
+	look func(*v1alpha1.SQLServerDatabase) (bool, error),
+) (*v1alpha1.SQLServerDatabase, error) {
 	w.note(d)
 	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
@@ -149,8 +155,10 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 		}
 		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
 	case ready.Reason == v1alpha1.ReasonImportNeedsCertificate:
-		hint := lines("run the same command again with one more --certificate-secret; the import keeps what it has restored",
-			"to cancel the import: "+w.cancelCommand(d))
+		hint := lines(
+			"run the same command again with one more --certificate-secret; the import keeps what it has restored",
+			"to cancel the import: "+w.cancelCommand(d),
+		)
 		return false, exit.Errorf(exit.Refused, hint, "%s", lines(asFlags(ready.Message)))
 	case !d.ImportAsked() && d.Import().Stage == v1alpha1.ImportFollowing:
 		w.following(d, ready)
@@ -178,7 +186,8 @@ func (w *importWatch) progress(d *v1alpha1.SQLServerDatabase, ready *metav1.Cond
 		w.trail.Step("%s  about %s left  %s", w.trail.Bar(int(percent)), humanize.Seconds(s.SecondsLeft), d.Status.Step)
 	case percent/10+1 != w.tenth:
 		w.tenth = percent/10 + 1
-		w.trail.Step("%d%%, %s of %s restored, about %s left", percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), humanize.Seconds(s.SecondsLeft))
+		w.trail.Step("%d%%, %s of %s restored, about %s left",
+			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), humanize.Seconds(s.SecondsLeft))
 	}
 }
 
@@ -189,7 +198,9 @@ func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 		texts = append(texts, "left out: "+text)
 	}
 	for _, text := range texts {
-		if !slices.ContainsFunc(w.result.Plan, func(l change.Line) bool { return l.Text == text || l.Label+": "+l.Text == text }) {
+		if !slices.ContainsFunc(w.result.Plan, func(l change.Line) bool {
+			return l.Text == text || l.Label+": "+l.Text == text
+		}) {
 			w.trail.Warn("%s", backups.Printable(text))
 		}
 	}
@@ -209,7 +220,11 @@ func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Con
 }
 
 // imported follows a database that is restored on its way into the group.
-func (w *importWatch) imported(ctx context.Context, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
+func (w *importWatch) imported(
+	ctx context.Context,
+	d *v1alpha1.SQLServerDatabase,
+	ready *metav1.Condition,
+) (done bool, err error) {
 	c, name, last := w.call, backups.Printable(d.DatabaseName()), d.Status.LastRequest
 	w.result.Message = fmt.Sprintf("%s imported on %s", name, d.Status.Restore.Replica)
 	if b := d.Import().LastBackup; b != nil {
@@ -222,15 +237,23 @@ func (w *importWatch) imported(ctx context.Context, d *v1alpha1.SQLServerDatabas
 		w.trail.Done("%s", ready.Message)
 	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
 		w.trail.Stop()
-		if w.joinID, err = (&addOptions{Call: *c, database: d.DatabaseName()}).request(ctx, &change.Result{}, d, ready); err != nil {
+		if w.joinID, err = (&addOptions{
+			Call:     *c,
+			database: d.DatabaseName(),
+		}).request(ctx, &change.Result{}, d, ready); err != nil {
 			w.result.Message = ""
-			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()), fmt.Errorf("%s is imported, but on the primary only: %w", name, err))
+			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()),
+				fmt.Errorf("%s is imported, but on the primary only: %w", name, err))
 		}
 		return false, nil
-	case last != nil && last.ID == w.joinID && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone,
+	case last != nil &&
+		last.ID == w.joinID &&
+		last.Result != v1alpha1.RequestRunning &&
+		last.Result != v1alpha1.RequestDone,
 		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (asksFor(ready.Reason) || blocked(ready.Reason)):
 		w.result.Message = ""
-		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason, "%s was imported, and is not ready: %s", name, lines(ready.Message))
+		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason,
+			"%s was imported, and is not ready: %s", name, lines(ready.Message))
 	case !c.Wait:
 	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
 		w.trail.Step("%s", d.Status.Step)

@@ -44,7 +44,9 @@ With --init, corrected files take the place of spec.initScripts.`,
 			o.Name = args[0]
 			o.database = args[1]
 			if !o.again {
-				return exit.Errorf(exit.Usage, "for the first run: "+f.Program().Command("database add", o.Name, o.database, "--init", "FILE"), "expected --again")
+				return exit.Errorf(exit.Usage,
+					"for the first run: "+f.Program().Command("database add", o.Name, o.database, "--init", "FILE"),
+					"expected --again")
 			}
 			if err := o.scripts.read(o.database, args[2:]); err != nil {
 				return err
@@ -70,7 +72,8 @@ func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDataba
 		return strings.EqualFold(d.DatabaseName(), o.database) && d.InitUnfinished()
 	})
 	if i < 0 {
-		return nil, exit.Errorf(exit.Refused, "to run a script in it: "+o.Command("sql", o.Name, "-d", o.database, "-i", "FILE"),
+		return nil, exit.Errorf(exit.Refused,
+			"to run a script in it: "+o.Command("sql", o.Name, "-d", o.database, "-i", "FILE"),
 			"cannot run the init scripts again: %s has no database %s with unfinished init scripts", o.Name, o.database)
 	}
 	return &all[i], o.Held()
@@ -81,11 +84,15 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Run the init scripts of database %s on %s/%s again", o.database, o.Namespace, o.Name), Level: change.Outage}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Run the init scripts of database %s on %s/%s again", o.database, o.Namespace, o.Name),
+		Level: change.Outage,
+	}
 	if d.Status.Init.Phase == v1alpha1.InitRunning {
 		p.Add("stop", "a script that is still running is interrupted")
 	}
-	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone", o.database, d.Status.Init.Replica)
+	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone",
+		o.database, d.Status.Init.Replica)
 	o.scripts.plan(p, d)
 	p.Add("effect", "the database is created again on the primary, and all scripts run from the first")
 	want := d.DeepCopy()
@@ -99,7 +106,14 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	id := change.NewID("init")
-	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestInit, Target: d.Status.Init.ID, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+	q := v1alpha1.Request{
+		ID:     id,
+		Kind:   v1alpha1.RequestInit,
+		Target: d.Status.Init.ID,
+		Reason: o.Reason,
+		At:     o.Now(),
+		By:     o.WhoAmI(ctx),
+	}
 	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
 	if err := o.scripts.write(ctx, &o.Call, want); err != nil {
 		return err
@@ -134,7 +148,8 @@ func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.
 			r.Message = ready.Message
 			return true, nil
 		case blocked(ready.Reason) || asksFor(ready.Reason):
-			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason, "database %s is not ready: %s", o.database, ready.Message)
+			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
+				"database %s is not ready: %s", o.database, ready.Message)
 		case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
 			t.Step("%s", d.Status.Step)
 		default:

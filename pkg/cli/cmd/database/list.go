@@ -27,7 +27,8 @@ type Item struct {
 	// Reason is empty when the database is where it belongs.
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
-	// DeclaredBy is the name of its object, "spec.databases", "spec.contained" for the master and msdb of such a group, or empty.
+	// DeclaredBy is the name of its object, "spec.databases", "spec.contained" for the master and msdb of
+	// such a group, or empty.
 	DeclaredBy string `json:"declaredBy"`
 	// Differences are those of its object, such as users without a login.
 	Differences []string `json:"differences,omitempty"`
@@ -36,7 +37,9 @@ type Item struct {
 }
 
 var list = declared.List[Item]{
-	What: "database", Kind: "DatabaseList", Short: "List the databases of a group or instance, and which of them a failover would leave behind",
+	What:   "database",
+	Kind:   "DatabaseList",
+	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
 	Header: []string{"DATABASE", "REPLICAS", "DECLARED BY", "REASON"},
 	Row:    func(x Item) []string { return []string{x.Name, strings.Join(x.Replicas, ", "), x.DeclaredBy, x.Reason} },
 	None:   "has no databases that are declared or in the group.",
@@ -48,7 +51,8 @@ var list = declared.List[Item]{
 		var there []managerapi.Copy
 		if c.Instance == nil && c.Group.Status.PrimaryReplica != "" {
 			if there, err = copies(ctx, c); err != nil {
-				fmt.Fprintf(c.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n", c.Streams.Mark(iostreams.MarkWarn), c.Group.Status.PrimaryReplica, err)
+				fmt.Fprintf(c.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n",
+					c.Streams.Mark(iostreams.MarkWarn), c.Group.Status.PrimaryReplica, err)
 			}
 		}
 		found := items(c.View, there, all)
@@ -61,7 +65,8 @@ var list = declared.List[Item]{
 	},
 }
 
-// remarks are what the table has no column for: where a stranded database is, the state of an unusable one, how far an import is, and the differences.
+// remarks are what the table has no column for: where a stranded database is, the state of an unusable one, how far an
+// import is, and the differences.
 func (x Item) remarks() []string {
 	if x.Import != nil {
 		return []string{x.Import.Text()}
@@ -91,7 +96,9 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
 	err := change.ListObjects(ctx, c.Client, c.Namespace, "databases", &all)
-	return slices.DeleteFunc(all.Items, func(x v1alpha1.SQLServerDatabase) bool { return x.Spec.ServerRef.Name != c.Name }), err
+	return slices.DeleteFunc(all.Items, func(x v1alpha1.SQLServerDatabase) bool {
+		return x.Spec.ServerRef.Name != c.Name
+	}), err
 }
 
 // items joins what is declared, what is in the group and what is outside of it, by name.
@@ -129,7 +136,9 @@ func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServer
 		x.DeclaredBy = objects[i].Name
 		x.Differences = objects[i].Status.Differences
 		x.Import = status.ImportOf(&objects[i])
-		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Status != "True" && x.Reason != v1alpha1.ReasonStranded {
+		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil &&
+			c.Status != "True" &&
+			x.Reason != v1alpha1.ReasonStranded {
 			x.Reason = c.Reason
 			x.Message = c.Message
 		}

@@ -21,9 +21,21 @@ func TestAdd_PrintsNoObjectThatWouldReplaceAnother(t *testing.T) {
 	other.Spec.Name = "old_orders"
 	a.Add(t, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}, other)
 	s, _, out, errOut := iostreams.Test()
-	args := []string{"database", "add", "sales", "old-orders", "--dry-run=client", "-o", "yaml", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}
+	args := []string{
+		"database",
+		"add",
+		"sales",
+		"old-orders",
+		"--dry-run=client",
+		"-o",
+		"yaml",
+		"--kubeconfig",
+		a.Kubeconfig(t, t.TempDir(), "prod"),
+	}
 	code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args)
-	if code != exit.OK || !strings.Contains(out.String(), "metadata:\n  name: old-orders-") || !strings.Contains(out.String(), "spec:\n  name: old-orders\n") {
+	if code != exit.OK ||
+		!strings.Contains(out.String(), "metadata:\n  name: old-orders-") ||
+		!strings.Contains(out.String(), "spec:\n  name: old-orders\n") {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
 }

@@ -28,7 +28,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// annotationScriptOf is on a ConfigMap that the plugin has written: the name of the database's object. No other is overwritten.
+// annotationScriptOf is on a ConfigMap that the plugin has written: the name of the database's object. No
+// other is overwritten.
 const annotationScriptOf = v1alpha1.Group + "/init-script-of"
 
 // scriptFiles are the files of --init. Each becomes a ConfigMap.
@@ -42,8 +43,10 @@ type scriptFiles struct {
 }
 
 func (f *scriptFiles) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.paths, "init", nil, "T-SQL script that runs once in the new database; more files can follow it, in their order")
-	cmd.Flags().StringVar(&f.encoding, "encoding", "", "Encoding of scripts that are not UTF-8 and have no byte order mark, such as windows-1252")
+	cmd.Flags().StringArrayVar(&f.paths, "init", nil,
+		"T-SQL script that runs once in the new database; more files can follow it, in their order")
+	cmd.Flags().StringVar(&f.encoding, "encoding", "",
+		"Encoding of scripts that are not UTF-8 and have no byte order mark, such as windows-1252")
 }
 
 // withScripts checks the first two arguments. Those after them are files, which read checks.
@@ -55,13 +58,15 @@ func withScripts(cmd *cobra.Command, args []string) error {
 func (f *scriptFiles) read(database string, more []string) error {
 	switch {
 	case len(more) > 0 && len(f.paths) != 1:
-		return exit.Errorf(exit.Usage, "give the scripts after one --init, or each after its own", "expected 2 arguments (group or instance, database), got %d", 2+len(more))
+		return exit.Errorf(exit.Usage, "give the scripts after one --init, or each after its own",
+			"expected 2 arguments (group or instance, database), got %d", 2+len(more))
 	case f.encoding != "" && len(f.paths) == 0:
 		return exit.Errorf(exit.Usage, "", "--encoding needs --init")
 	}
 	f.paths = append(f.paths, more...)
 	if len(f.paths) > initscript.MostScripts {
-		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d", initscript.MostScripts, len(f.paths))
+		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d",
+			initscript.MostScripts, len(f.paths))
 	}
 	size := 0
 	for _, path := range f.paths {
@@ -90,7 +95,8 @@ func (f *scriptFiles) read(database string, more []string) error {
 
 func tooLarge(path string) error {
 	return exit.Errorf(exit.Usage, "split it at a GO, or import a backup instead",
-		"cannot use %s: a script can have %s, as a ConfigMap can, and all scripts together %s", path, humanize.Size(1<<20), humanize.Size(initscript.MostBytes))
+		"cannot use %s: a script can have %s, as a ConfigMap can, and all scripts together %s",
+		path, humanize.Size(1<<20), humanize.Size(initscript.MostBytes))
 }
 
 func (f *scriptFiles) text(path string) (string, error) {
@@ -127,7 +133,9 @@ var notInKeys = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
 func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
 	for i, path := range f.paths {
 		key := fmt.Sprintf("%.200s", notInKeys.ReplaceAllString(filepath.Base(path), "_"))
-		refs = append(refs, v1alpha1.InitScript{ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key}})
+		refs = append(refs, v1alpha1.InitScript{
+			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key},
+		})
 	}
 	return refs
 }
@@ -135,9 +143,13 @@ func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
 func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.ConfigMap) {
 	for i, ref := range f.refs(d.Name) {
 		all = append(all, &corev1.ConfigMap{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: ref.ConfigMapKeyRef.Name, Annotations: map[string]string{annotationScriptOf: d.Name}},
-			Data:       map[string]string{ref.ConfigMapKeyRef.Key: f.texts[i]},
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace:   d.Namespace,
+				Name:        ref.ConfigMapKeyRef.Name,
+				Annotations: map[string]string{annotationScriptOf: d.Name},
+			},
+			Data: map[string]string{ref.ConfigMapKeyRef.Key: f.texts[i]},
 		})
 	}
 	return all
@@ -148,10 +160,13 @@ func (f *scriptFiles) plan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 		p.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
 	}
 	if owner := gitops.OwnerOf(d); owner != nil && len(f.paths) > 0 {
-		p.Add("script", "if %s manages these ConfigMaps too, it can set the earlier scripts again: change them there first", owner)
+		p.Add("script",
+			"if %s manages these ConfigMaps too, it can set the earlier scripts again: change them there first", owner)
 	}
 	if len(f.passwords) > 0 {
-		p.Add("warning", "a ConfigMap does not keep the password in %s secret; spec.initScripts can name a Secret instead", strings.Join(f.passwords, " and "))
+		p.Add("warning",
+			"a ConfigMap does not keep the password in %s secret; spec.initScripts can name a Secret instead",
+			strings.Join(f.passwords, " and "))
 	}
 }
 
@@ -161,9 +176,13 @@ func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQL
 		return nil
 	}
 	// An older CRD drops the field, and its operator would create an empty database.
-	probe := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)}, Spec: *d.Spec.DeepCopy()}
+	probe := &v1alpha1.SQLServerDatabase{
+		ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)},
+		Spec:       *d.Spec.DeepCopy(),
+	}
 	if c.Client.Create(ctx, probe, client.DryRunAll) == nil && len(probe.Spec.InitScripts) == 0 {
-		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older and does not know init scripts")
+		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
+			"the operator in this cluster is older and does not know init scripts")
 	}
 	to := c.Client
 	if c.DryRun == change.DryRunServer {
@@ -177,7 +196,8 @@ func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQL
 			err = to.Create(ctx, want)
 		case err != nil:
 		case seen.Annotations[annotationScriptOf] != d.Name:
-			return exit.Errorf(exit.Conflict, "name it in spec.initScripts, or delete it", "cannot write ConfigMap %s: it exists and was not written by this command", want.Name)
+			return exit.Errorf(exit.Conflict, "name it in spec.initScripts, or delete it",
+				"cannot write ConfigMap %s: it exists and was not written by this command", want.Name)
 		default:
 			seen.Data = want.Data
 			err = to.Update(ctx, &seen)

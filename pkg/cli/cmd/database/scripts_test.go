@@ -19,7 +19,9 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 	dir := t.TempDir()
 	a.Add(t, sales())
 	for name, text := range map[string]string{
-		"é 1.sql": "\xff\xfeS\x00E\x00L\x00E\x00C\x00T\x00 \x001\x00", "old.sql": "SELECT 'caf\xe9'", "ssms.sql": "\nUSE [master]\nGO\nCREATE DATABASE shop",
+		"é 1.sql":   "\xff\xfeS\x00E\x00L\x00E\x00C\x00T\x00 \x001\x00",
+		"old.sql":   "SELECT 'caf\xe9'",
+		"ssms.sql":  "\nUSE [master]\nGO\nCREATE DATABASE shop",
 		"large.sql": strings.Repeat("SELECT 1\n", 120000),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -64,10 +66,18 @@ func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 	d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: sales().Namespace, Name: "shop"}}
 	d.Spec.ServerRef.Name = "sales"
 	d.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
-	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInitFailed, Message: "bad.sql failed"}}
+	d.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionReady,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonInitFailed,
+		Message: "bad.sql failed",
+	}}
 	a.Add(t, sales(), d)
 	code, _, said := run(t, a, "database", "add", "sales", "shop", "--init", file, "--yes", "--timeout=2s")
-	if code != exit.Refused || !strings.Contains(said, "bad.sql failed") || !strings.Contains(said, "database init sales shop --again --init ") || len(a.Writes()) > 0 {
+	if code != exit.Refused ||
+		!strings.Contains(said, "bad.sql failed") ||
+		!strings.Contains(said, "database init sales shop --again --init ") ||
+		len(a.Writes()) > 0 {
 		t.Errorf("exit %d, %s, wrote %v", code, said, a.Writes())
 	}
 }

@@ -93,7 +93,8 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative", o.Timeout)
+		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
+			o.Timeout)
 	}
 	c, err := o.Factory.Client()
 	if err != nil {
@@ -164,11 +165,19 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 func (o *Options) look(ctx context.Context, c client.Client, ns string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
-	d := Document{APIVersion: cmdline.APIVersion, Kind: "Events", Namespace: ns, Name: o.Name, Items: []cluster.Event{}, Errors: []string{}}
+	d := Document{
+		APIVersion: cmdline.APIVersion,
+		Kind:       "Events",
+		Namespace:  ns,
+		Name:       o.Name,
+		Items:      []cluster.Event{},
+		Errors:     []string{},
+	}
 	about, err := cluster.EventsOf(ctx, c, ns, o.Name)
 	switch {
 	case meta.IsNoMatchError(err):
-		return d, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(), "the operator is not installed in this cluster")
+		return d, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+			"the operator is not installed in this cluster")
 	case err != nil:
 		return d, err
 	}
@@ -199,7 +208,8 @@ func (o *Options) write(d Document) error {
 		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e)
 	}
 	if len(d.Items) == 0 && !o.Watch {
-		fmt.Fprintf(s.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n", d.Name, d.Namespace)
+		fmt.Fprintf(s.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n",
+			d.Name, d.Namespace)
 		return nil
 	}
 	width := 0
@@ -229,6 +239,7 @@ func (o *Options) line(e cluster.Event, width int) string {
 		code = " [" + e.Code + "]"
 	}
 	message := iostreams.EscapeLine(strings.ReplaceAll(e.Message, "\n", " "))
-	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n", iostreams.Paint(on, iostreams.StyleDim, humanize.RFC3339(e.Time)), kind, width, e.Object,
+	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n",
+		iostreams.Paint(on, iostreams.StyleDim, humanize.RFC3339(e.Time)), kind, width, e.Object,
 		e.Reason, message, times, code)
 }

@@ -22,13 +22,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-func start(ctx context.Context, t *testing.T, a *clitest.API, args ...string) (out, errOut *clitest.Buffer, done chan error) {
+func start(
+	ctx context.Context,
+	t *testing.T,
+	a *clitest.API,
+	args ...string,
+) (out, errOut *clitest.Buffer, done chan error) {
 	t.Helper()
 	path := a.Kubeconfig(t, t.TempDir(), "prod")
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = &path
 	out, errOut = &clitest.Buffer{}, &clitest.Buffer{}
-	cmd := events.New(factory.New(flags, "kubectl mssql"), &iostreams.IOStreams{In: &bytes.Buffer{}, Out: out, ErrOut: errOut, Color: iostreams.ColorAuto})
+	cmd := events.New(factory.New(flags, "kubectl mssql"), &iostreams.IOStreams{
+		In:     &bytes.Buffer{},
+		Out:    out,
+		ErrOut: errOut,
+		Color:  iostreams.ColorAuto,
+	})
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
@@ -48,8 +58,14 @@ var noon = time.Date(2026, 8, 22, 12, 0, 0, 0, time.UTC)
 
 func event(ns, name, kind, object, eventType, reason, message string, after time.Duration, count int32) *corev1.Event {
 	return &corev1.Event{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, InvolvedObject: corev1.ObjectReference{Kind: kind, Name: object, Namespace: ns},
-		Type: eventType, Reason: reason, Message: message, Count: count, FirstTimestamp: metav1.NewTime(noon), LastTimestamp: metav1.NewTime(noon.Add(after)),
+		ObjectMeta:     metav1.ObjectMeta{Namespace: ns, Name: name},
+		InvolvedObject: corev1.ObjectReference{Kind: kind, Name: object, Namespace: ns},
+		Type:           eventType,
+		Reason:         reason,
+		Message:        message,
+		Count:          count,
+		FirstTimestamp: metav1.NewTime(noon),
+		LastTimestamp:  metav1.NewTime(noon.Add(after)),
 	}
 }
 
@@ -59,14 +75,24 @@ func withEvents(t *testing.T) *clitest.API {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	a.Add(t, g,
-		event("prod", "e1", "SQLServerAvailabilityGroup", "sales", "Warning", "NoSafeCandidate", "bring sales-0\nback", 3*time.Minute, 1),
+		event("prod", "e1", "SQLServerAvailabilityGroup", "sales", "Warning", "NoSafeCandidate", "bring sales-0\nback",
+			3*time.Minute, 1),
 		event("prod", "e2", "Pod", "sales-1", "Normal", "Scheduled", "to node-b", 0, 1),
-		event("prod", "e3", "PersistentVolumeClaim", "data-sales-0", "Warning", "FailedMount", "no such device", 2*time.Minute, 7),
+		event("prod", "e3", "PersistentVolumeClaim", "data-sales-0", "Warning", "FailedMount", "no such device",
+			2*time.Minute, 7),
 		event("prod", "e4", "Lease", "sales-primary", "Normal", "LeaseGranted", "to sales-1", time.Minute, 1),
 		event("prod", "e5", "Pod", "sales-2", "Normal", "Scheduled", "of a group that is called sales-2", 0, 1),
-		event("prod", "e6", "SQLServerAvailabilityGroup", "sales-1", "Normal", "PhaseChanged", "of another group", 0, 1),
+		event(
+			"prod", "e6", "SQLServerAvailabilityGroup", "sales-1", "Normal", "PhaseChanged", "of another group", 0, 1,
+		),
 		event("prod", "e7", "PersistentVolumeClaim", "data-sales-10", "Normal", "Bound", "of another group", 0, 1),
-		&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "controller", Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}}},
+		&appsv1.Deployment{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "system",
+				Name:      "controller",
+				Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+			},
+		},
 		event("system", "o1", "Pod", "controller-abc", "Warning", "BackOff", "restarting", 4*time.Minute, 2),
 		event("system", "o2", "Pod", "something-else", "Normal", "Pulled", "an image", 4*time.Minute, 1),
 	)
@@ -94,7 +120,11 @@ func TestEvents_Filters(t *testing.T) {
 	t.Parallel()
 	a := withEvents(t)
 	for args, want := range map[string]int{
-		"sales --warnings": 3, "sales --no-operator": 4, "sales --since 1s": 0, "sales --warnings --no-operator": 2, "gone": 1,
+		"sales --warnings":               3,
+		"sales --no-operator":            4,
+		"sales --since 1s":               0,
+		"sales --warnings --no-operator": 2,
+		"gone":                           1,
 	} {
 		out, _, err := run(t, a, append(strings.Fields(args), "-o", "json")...)
 		if err != nil {
@@ -131,7 +161,8 @@ func TestWatch_PrintsWhatIsNew(t *testing.T) {
 	out, _, done := start(ctx, t, a, "sales", "-w", "--interval", "500ms", "--no-operator")
 	await := func(text string) {
 		t.Helper()
-		for deadline := time.Now().Add(20 * time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
+		for deadline := time.Now().Add(20 *
+			time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
 			if time.Now().After(deadline) {
 				t.Fatalf("%q is not there:\n%s", text, out.String())
 			}

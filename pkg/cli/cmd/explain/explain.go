@@ -74,7 +74,8 @@ func oneSubject(cmd *cobra.Command, args []string) error {
 	return arguments.Between(0, 1, "code, reason, rule or error number")(cmd, args)
 }
 
-// find returns two entries for a bare number that is both a code and an error of SQL Server, such as 9002. The code is first.
+// find returns two entries for a bare number that is both a code and an error of SQL Server, such as
+// 9002. The code is first.
 func find(name, what string) (entries []reasons.Entry, _ error) {
 	if e, ok := reasons.Find(what); ok {
 		entries = append(entries, e)
@@ -91,7 +92,9 @@ func find(name, what string) (entries []reasons.Entry, _ error) {
 		hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}
 	if isNumber {
-		return nil, exit.Errorf(exit.NotFound, hint+"; "+name+" explain Msg lists the errors of SQL Server that concern a group", "there is no explanation of number %d", number)
+		return nil, exit.Errorf(exit.NotFound,
+			hint+"; "+name+" explain Msg lists the errors of SQL Server that concern a group",
+			"there is no explanation of number %d", number)
 	}
 	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", what)
 }
@@ -123,7 +126,11 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 		for _, e := range entries {
 			names = append(names, e.Code)
 		}
-		return out.Write(s.Out, Document{APIVersion: cmdline.APIVersion, Kind: "Explanation", Items: entries}, false, names...)
+		return out.Write(s.Out, Document{
+			APIVersion: cmdline.APIVersion,
+			Kind:       "Explanation",
+			Items:      entries,
+		}, false, names...)
 	}
 	var b strings.Builder
 	if list {
@@ -138,7 +145,8 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 		}
 	} else {
 		if len(entries) > 1 {
-			fmt.Fprintf(&b, "This number is both a code of the operator (%s) and an error of SQL Server (%s).\n\n", entries[0].Code, entries[1].Code)
+			fmt.Fprintf(&b, "This number is both a code of the operator (%s) and an error of SQL Server (%s).\n\n",
+				entries[0].Code, entries[1].Code)
 		}
 		for i, e := range entries {
 			if i > 0 {

@@ -28,7 +28,12 @@ func TestOneCode_SaysWhatToDoInTheUsersWords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"MSSQL2001  NoSafeCandidate\nNo safe failover candidate\n", "No replica can be promoted", "kubectl-mssql failover NAME --dry-run", "\nDo\n"} {
+	for _, want := range []string{
+		"MSSQL2001  NoSafeCandidate\nNo safe failover candidate\n",
+		"No replica can be promoted",
+		"kubectl-mssql failover NAME --dry-run",
+		"\nDo\n",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in\n%s", want, got)
 		}

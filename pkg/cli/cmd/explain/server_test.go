@@ -13,15 +13,24 @@ func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 	list, _ := explain(t, "msg")
 	for number := range strings.FieldsSeq("976 978 983 988 1468 3752 3906 4060 5133 9002 18456 18470 35250 41142") {
 		for _, args := range [][]string{
-			{number}, {"Msg " + number}, {"msg", number}, {"Msg", number + ",", "Level", "14,", "State", "1"}, {"Error: " + number + ", Severity: 14"}, {"MSSQLSERVER_" + number},
-			{"Error", "Code", ":", number}, {"[Failed SQL: (" + number + ") ALTER DATABASE a]"}, // Flyway, Liquibase
+			{number},
+			{"Msg " + number},
+			{"msg", number},
+			{"Msg", number + ",", "Level", "14,", "State", "1"},
+			{"Error: " + number + ", Severity: 14"},
+			{"MSSQLSERVER_" + number},
+			{"Error", "Code", ":", number},
+			{"[Failed SQL: (" + number + ") ALTER DATABASE a]"}, // Flyway, Liquibase
 		} {
-			if got, err := explain(t, args...); err != nil || !strings.Contains(got, "Msg "+number+"  SQL Server\n") || !strings.Contains(got, "\nDo\n") {
+			if got, err := explain(t, args...); err != nil ||
+				!strings.Contains(got, "Msg "+number+"  SQL Server\n") ||
+				!strings.Contains(got, "\nDo\n") {
 				t.Errorf("%q: %v\n%s", args, err, got)
 			}
 		}
 		words, _ := complete(nil, nil, number[:2])
-		if !strings.Contains(list, "Msg "+number+" ") || !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, number+"\t") }) {
+		if !strings.Contains(list, "Msg "+number+" ") ||
+			!slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, number+"\t") }) {
 			t.Errorf("%s is not listed, or not completed: %v", number, words)
 		}
 	}
@@ -30,7 +39,11 @@ func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 func TestANumberOfBothKinds_KeepsItsCodeFirst(t *testing.T) {
 	t.Parallel()
 	for what, want := range map[string]string{
-		"9002": "MSSQL9002\nMsg 9002\n", "3104": "MSSQL3104\nMsg 3104\n", "Msg 9002": "Msg 9002\n", "MSSQL9002": "MSSQL9002\n", "2001": "MSSQL2001\n",
+		"9002":      "MSSQL9002\nMsg 9002\n",
+		"3104":      "MSSQL3104\nMsg 3104\n",
+		"Msg 9002":  "Msg 9002\n",
+		"MSSQL9002": "MSSQL9002\n",
+		"2001":      "MSSQL2001\n",
 	} {
 		if got, err := explain(t, what, "-o", "name"); err != nil || got != want {
 			t.Errorf("%s: %q, %v", what, got, err)

@@ -22,7 +22,13 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 	lost.Decision.Blocks = blocks
 	lost.Snapshot.Replicas[0].Mode, lost.Snapshot.Replicas[0].Local.Reach = ag.ModeSynchronous, ag.ReachUnknown
 	foreign := seen("sales-2", ag.RoleUnknown, ag.RoleSecondary, ag.RoleUnknown)
-	foreign.Authority.Operation = &ag.Operation{ID: "o", Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-2"}
+	foreign.Authority.Operation = &ag.Operation{
+		ID:     "o",
+		Kind:   ag.OperationFailover,
+		Phase:  ag.PhaseFencing,
+		From:   "sales-0",
+		Target: "sales-2",
+	}
 	taken := foreign
 	taken.Decision.Blocks = blocks
 	itself := seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary)
@@ -32,15 +38,28 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 		before []agops.Report // the passes until the order is placed
 		says   string
 	}{
-		"the Lease is lost":         {look: lost, before: nil, says: "the last primary is not known and may be sales-0"},
-		"another failover is stuck": {look: foreign, before: []agops.Report{foreign, taken}, says: "finishing the failover from sales-0 to sales-2"},
+		"the Lease is lost": {
+			look:   lost,
+			before: nil,
+			says:   "the last primary is not known and may be sales-0",
+		},
+		"another failover is stuck": {
+			look:   foreign,
+			before: []agops.Report{foreign, taken},
+			says:   "finishing the failover from sales-0 to sales-2",
+		},
 		"the primary is to be kept": {look: itself, before: nil, says: "sales-1 -> sales-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := directOptions(t, nil)
-			g := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
-				ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"}}
+			g := &v1alpha1.SQLServerAvailabilityGroup{
+				TypeMeta: metav1.TypeMeta{
+					APIVersion: v1alpha1.GroupVersion.String(),
+					Kind:       "SQLServerAvailabilityGroup",
+				},
+				ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"},
+			}
 			g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 			g.Status.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{{Message: blocks[0].Message}}}
 			c.api.Add(t, g)
@@ -49,17 +68,26 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 			c.engine.look = tt.look
 			var order *v1alpha1.Request
 			c.engine.request = func() string {
-				order, _ = v1alpha1.ParseRequest(c.api.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest])
+				order, _ = v1alpha1.ParseRequest(c.api.Get(
+					"sqlserveravailabilitygroups", "prod", "sales",
+				).GetAnnotations()[v1alpha1.AnnotationRequest])
 				return "fo-1"
 			}
 			c.engine.passes = func(id string) []agops.Report {
 				if order == nil {
 					return tt.before
 				}
-				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
+				return []agops.Report{
+					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
+						v1alpha1.RequestDone, ""),
+				}
 			}
 			err := c.options.Run(t.Context())
-			if exit.Of(err) != exit.OK || order == nil || !order.AllowDataLoss || order.Target != "sales-1" || !strings.Contains(c.errOut.String(), tt.says) {
+			if exit.Of(err) != exit.OK ||
+				order == nil ||
+				!order.AllowDataLoss ||
+				order.Target != "sales-1" ||
+				!strings.Contains(c.errOut.String(), tt.says) {
 				t.Errorf("%v, order %+v, want %q in\n%s", err, order, tt.says, c.errOut)
 			}
 		})

@@ -16,9 +16,13 @@ func TestPlan_NamesATargetWithAnotherBuild(t *testing.T) {
 		p := &change.Plan{}
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
 		o.Group.Status.Version = "16.0.4200.1"
-		o.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "a-1", Version: "16.0.4100.1"}, {Name: "a-2", Version: "16.0.4200.1"}}
+		o.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
+			{Name: "a-1", Version: "16.0.4100.1"},
+			{Name: "a-2", Version: "16.0.4200.1"},
+		}
 		o.addUpgrade(p)
-		if text := fmt.Sprint(p.Lines); strings.Contains(text, "a-1 runs SQL Server 16.0.4100.1") != named || strings.Contains(text, "a-2") {
+		if text := fmt.Sprint(p.Lines); strings.Contains(text, "a-1 runs SQL Server 16.0.4100.1") != named ||
+			strings.Contains(text, "a-2") {
 			t.Errorf("--to %q: %s", to, text)
 		}
 	}

@@ -14,7 +14,15 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 	t.Parallel()
 	r := agops.Report{}
 	r.Memory.Certificates = ag.Certificates{
-		{CertificateNeed: ag.CertificateNeed{Thumbprint: "AA", Database: "crm", Others: []string{"orders"}, Grouped: true}, Holders: []string{"a-0", "a-2"}},
+		{
+			CertificateNeed: ag.CertificateNeed{
+				Thumbprint: "AA",
+				Database:   "crm",
+				Others:     []string{"orders"},
+				Grouped:    true,
+			},
+			Holders: []string{"a-0", "a-2"},
+		},
 		{CertificateNeed: ag.CertificateNeed{Thumbprint: "BB"}, Holders: []string{"a-0"}},
 	}
 	for to, named := range map[string]bool{"a-1": true, "a-2": false} {
@@ -22,7 +30,8 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
 		overlay(o.Group, r)
 		text := fmt.Sprint(o.plan(t.Context()).Lines)
-		if strings.Contains(text, "crm, orders will not open on "+to+" without certificate 0xAA") != named || strings.Contains(text, "BB") {
+		if strings.Contains(text, "crm, orders will not open on "+to+" without certificate 0xAA") != named ||
+			strings.Contains(text, "BB") {
 			t.Errorf("--to %s: %s", to, text)
 		}
 	}

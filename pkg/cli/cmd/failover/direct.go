@@ -36,13 +36,29 @@ type Engine interface {
 }
 
 // EngineFunc creates an engine that acts under this identity and reports every action.
-type EngineFunc func(config *rest.Config, c client.Client, clk clock.Clock, identity string, progress func(agops.Done)) Engine
+type EngineFunc func(
+	config *rest.Config,
+	c client.Client,
+	clk clock.Clock,
+	identity string,
+	progress func(agops.Done),
+) Engine
 
 // liveEngine reaches servers and instance managers through the API server.
-func liveEngine(config *rest.Config, c client.Client, clk clock.Clock, identity string, progress func(agops.Done)) Engine {
+func liveEngine(
+	config *rest.Config,
+	c client.Client,
+	clk clock.Clock,
+	identity string,
+	progress func(agops.Done),
+) Engine {
 	return wiring.New(wiring.Options{
-		Client: c, Reader: c, Clock: clk, Identity: identity, Progress: progress,
-		Dial: cluster.PodDialer(config),
+		Client:   c,
+		Reader:   c,
+		Clock:    clk,
+		Identity: identity,
+		Progress: progress,
+		Dial:     cluster.PodDialer(config),
 	})
 }
 
@@ -106,13 +122,25 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	s.Authority.Operation = nil
 	if op := r.Authority.Operation; op != nil {
 		s.TargetPrimary = op.Target
-		s.Authority.Operation = &v1alpha1.OperationStatus{ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target}
+		s.Authority.Operation = &v1alpha1.OperationStatus{
+			ID:     op.ID,
+			Kind:   string(op.Kind),
+			Phase:  string(op.Phase),
+			From:   op.From,
+			Target: op.Target,
+		}
 	}
 	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
 	s.Memory.Certificates = state.CertificateStatuses(r.Memory.Certificates)
 	s.ReplicaStatuses = nil
 	for _, x := range r.Snapshot.Replicas {
-		out := v1alpha1.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced, Reachable: x.Local.Answered()}
+		out := v1alpha1.ReplicaStatus{
+			Name:           x.Name,
+			Role:           string(x.Local.Role),
+			SequenceNumber: x.Local.Sequence,
+			Fenced:         x.Fenced,
+			Reachable:      x.Local.Answered(),
+		}
 		if x.Mode == ag.ModeSynchronous {
 			out.AvailabilityMode = v1alpha1.SynchronousCommit
 		}
@@ -144,8 +172,9 @@ func (o *Options) told(d agops.Done) {
 	o.trail.Done("%s", d.What)
 }
 
-// direct carries out the request in the foreground. The request is stored in the group as usual, so an operator that returns
-// meanwhile can finish it. The process that loses a compare-and-swap on the Lease stops and reads the state again.
+// direct carries out the request in the foreground. The request is stored in the group as usual, so an
+// operator that returns meanwhile can finish it. The process that loses a compare-and-swap on the Lease
+// stops and reads the state again.
 func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
 	o.trail = o.Trail(r)
 	defer o.trail.Stop()
@@ -199,12 +228,18 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
 		}
 	}
-	return o.finish(g, v1alpha1.LastRequestStatus{ID: last.ID, Target: last.Target, Result: last.Result, Reason: last.Reason, Message: last.Message}, r, o.trail)
+	return o.finish(g, v1alpha1.LastRequestStatus{
+		ID:      last.ID,
+		Target:  last.Target,
+		Result:  last.Result,
+		Reason:  last.Reason,
+		Message: last.Message,
+	}, r, o.trail)
 }
 
 // finishOperation completes an operation that another process began and can no longer finish. It first waits for the
-// operation's deadline, as for every operation of another owner. It stops early, and reports blocked, if the operation is
-// blocked until a forced failover such as this call.
+// operation's deadline, as for every operation of another owner. It stops early, and reports blocked, if the operation
+// is blocked until a forced failover such as this call.
 func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
 	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
@@ -226,7 +261,8 @@ func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocke
 	r.Result = change.ResultDone
 	o.trail.Done("%s is the primary", cmp.Or(r.To, "-"))
 	if o.To != "" && r.To != o.To {
-		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To), "the primary is %s, not %s", cmp.Or(r.To, "-"), o.To)
+		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To),
+			"the primary is %s, not %s", cmp.Or(r.To, "-"), o.To)
 	}
 	return false, nil
 }
@@ -266,8 +302,8 @@ func settled(p agops.Report) bool {
 	return true
 }
 
-// abandoned handles an operation that this run leaves unfinished. It stays so until the operator or another run continues
-// it.
+// abandoned handles an operation that this run leaves unfinished. It stays so until the operator or
+// another run continues it.
 func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) error {
 	hint := "to finish it, start the operator or run: " + o.Command("failover", o.Name, "--direct")
 	r.Result = change.ResultRunning
@@ -279,16 +315,19 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 	}
 	switch {
 	case errors.Is(context.Cause(ctx), errDirectTimeout):
-		return exit.Errorf(exit.Timeout, hint, "not finished after %s: the failover is incomplete and the group may have no primary (%v)", humanize.Duration(o.Timeout), err)
+		return exit.Errorf(exit.Timeout, hint,
+			"not finished after %s: the failover is incomplete and the group may have no primary (%v)",
+			humanize.Duration(o.Timeout), err)
 	case ctx.Err() != nil:
-		return exit.Errorf(exit.Interrupted, hint, "interrupted: the failover is incomplete and the group may have no primary")
+		return exit.Errorf(exit.Interrupted, hint,
+			"interrupted: the failover is incomplete and the group may have no primary")
 	}
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
 }
 
-// noController refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched. It
-// compares no clocks of different machines. If the leader Lease may not be read, the verb continues: the group's own Lease
-// keeps two processes from acting against each other.
+// noController refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched.
+// It compares no clocks of different machines. If the leader Lease may not be read, the verb continues: the group's own
+// Lease keeps two processes from acting against each other.
 func (o *Options) noController(ctx context.Context) error {
 	var first coordinationv1.Lease
 	key := client.ObjectKey{Namespace: o.OperatorNamespace, Name: manifests.Name}
@@ -297,7 +336,8 @@ func (o *Options) noController(ctx context.Context) error {
 	case apierrors.IsNotFound(err):
 		return nil
 	case apierrors.IsForbidden(err):
-		o.trail.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s", manifests.Name, o.OperatorNamespace)
+		o.trail.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
+			manifests.Name, o.OperatorNamespace)
 		return nil
 	case err != nil:
 		return fmt.Errorf("check whether an operator is running: %w", err)
@@ -313,7 +353,8 @@ func (o *Options) noController(ctx context.Context) error {
 	end := clk.Now().Add(wait + lockMargin)
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
-	o.trail.Step("checking for %s whether operator %s is still active", humanize.Duration(wait+lockMargin), *first.Spec.HolderIdentity)
+	o.trail.Step("checking for %s whether operator %s is still active",
+		humanize.Duration(wait+lockMargin), *first.Spec.HolderIdentity)
 	for clk.Now().Before(end) {
 		select {
 		case <-ctx.Done():

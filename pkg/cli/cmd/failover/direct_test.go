@@ -67,6 +67,7 @@ func (f testFactory) Name() string                      { return "kubectl mssql"
 func (f testFactory) Program() cmdline.Program {
 	return cmdline.Program{Name: f.Name(), Namespace: "prod"}
 }
+
 func (f testFactory) Client() (client.Client, error) {
 	s, err := factory.Scheme()
 	if err != nil {
@@ -91,7 +92,12 @@ func (e *fakeEngine) Look(context.Context, ag.Key, clock.Clock) (agops.Report, e
 	return e.look, e.err
 }
 
-func (e *fakeEngine) Drive(ctx context.Context, _ ag.Key, _ clock.Clock, done func(agops.Report) bool) (agops.Report, error) {
+func (e *fakeEngine) Drive(
+	ctx context.Context,
+	_ ag.Key,
+	_ clock.Clock,
+	done func(agops.Report) bool,
+) (agops.Report, error) {
 	var last agops.Report
 	for _, p := range e.passes(e.request()) {
 		e.driven++
@@ -115,7 +121,10 @@ func (e *fakeEngine) Release(ctx context.Context, _ ag.Key) (bool, error) {
 func (e *fakeEngine) Close() { e.closed = true }
 
 func seen(primary string, roles ...ag.Role) agops.Report {
-	r := agops.Report{Memory: ag.Memory{Initialized: true}, Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: primary}}}
+	r := agops.Report{
+		Memory:    ag.Memory{Initialized: true},
+		Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: primary}},
+	}
 	for i, role := range roles {
 		x := ag.Replica{Name: fmt.Sprintf("sales-%d", i)}
 		x.Local.Reach = ag.ReachOK
@@ -146,8 +155,10 @@ type directCase struct {
 func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	t.Helper()
 	a := clitest.Start(t)
-	g := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"},
+	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.PrimaryReplica = "sales-2"
 	a.Add(t, g)
@@ -157,9 +168,15 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	if tick != nil {
 		clk.tick = func(time.Time) { tick(a) }
 	}
-	c := directCase{api: a, errOut: errOut, engine: &fakeEngine{look: seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)}}
+	c := directCase{
+		api:    a,
+		errOut: errOut,
+		engine: &fakeEngine{look: seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)},
+	}
 	c.engine.request = func() string {
-		q, err := v1alpha1.ParseRequest(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest])
+		q, err := v1alpha1.ParseRequest(
+			a.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest],
+		)
 		if err != nil || q == nil {
 			t.Errorf("no order stands in the group: %v", err)
 			return ""
@@ -170,11 +187,24 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 		return q.ID
 	}
 	c.options = &Options{
-		Call: change.Call{Flags: change.Flags{Yes: true, Wait: true, Timeout: time.Minute, Output: ui.NewOutput()},
-			Factory: testFactory{a: a, clk: clk}, Streams: s, Verb: "failover", Name: "sales"},
-		To: "sales-1", Direct: true, OperatorNamespace: "mssql-system",
-		NewID: func() string { return "fo-1" },
-		Engine: func(_ *rest.Config, _ client.Client, _ clock.Clock, identity string, progress func(agops.Done)) Engine {
+		Call: change.Call{
+			Flags:   change.Flags{Yes: true, Wait: true, Timeout: time.Minute, Output: ui.NewOutput()},
+			Factory: testFactory{a: a, clk: clk},
+			Streams: s,
+			Verb:    "failover",
+			Name:    "sales",
+		},
+		To:                "sales-1",
+		Direct:            true,
+		OperatorNamespace: "mssql-system",
+		NewID:             func() string { return "fo-1" },
+		Engine: func(
+			_ *rest.Config,
+			_ client.Client,
+			_ clock.Clock,
+			identity string,
+			progress func(agops.Done),
+		) Engine {
 			if !strings.HasPrefix(identity, "direct/") {
 				t.Errorf("identity %q", identity)
 			}
@@ -188,9 +218,15 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 func lock(holder string, version int) *coordinationv1.Lease {
 	seconds := int32(15)
 	renewed := metav1.NewMicroTime(time.Date(2020, 1, 1, 0, 0, version, 0, time.UTC))
-	return &coordinationv1.Lease{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
+	return &coordinationv1.Lease{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "mssql-system", Name: manifests.Name},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &renewed}}
+		Spec: coordinationv1.LeaseSpec{
+			HolderIdentity:       &holder,
+			LeaseDurationSeconds: &seconds,
+			RenewTime:            &renewed,
+		},
+	}
 }
 
 func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
@@ -199,8 +235,14 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 	c.engine.passes = func(id string) []agops.Report {
 		moving := seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)
 		moving.Authority.Operation = &ag.Operation{ID: "o", Phase: ag.PhaseDemoting, From: "sales-0", Target: "sales-1"}
-		moved := answered(seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")
-		return []agops.Report{moving, moved, answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
+		moved := answered(
+			seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "",
+		)
+		return []agops.Report{
+			moving,
+			moved,
+			answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, ""),
+		}
 	}
 	if err := c.options.Run(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, c.errOut)
@@ -224,7 +266,10 @@ func TestDirectIsRefusedWhileAnOperatorActs(t *testing.T) {
 	})
 	c.api.Add(t, lock("mssql-7_x", 0))
 	err := c.options.Run(t.Context())
-	if exit.Of(err) != exit.Refused || !strings.Contains(err.Error(), "mssql-7_x is active") || c.engine.driven > 0 || len(c.api.Writes()) > 0 {
+	if exit.Of(err) != exit.Refused ||
+		!strings.Contains(err.Error(), "mssql-7_x is active") ||
+		c.engine.driven > 0 ||
+		len(c.api.Writes()) > 0 {
 		t.Errorf("%v, %d passes, writes %v", err, c.engine.driven, c.api.Writes())
 	}
 }
@@ -242,7 +287,10 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 			c := directOptions(t, nil)
 			prepare(c)
 			c.engine.passes = func(id string) []agops.Report {
-				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
+				return []agops.Report{
+					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
+						v1alpha1.RequestDone, ""),
+				}
 			}
 			if err := c.options.Run(t.Context()); err != nil || c.engine.driven != 1 {
 				t.Errorf("%v, %d passes\n%s", err, c.engine.driven, c.errOut)
@@ -259,10 +307,30 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"Ctrl-C":                 {cancel: true, result: v1alpha1.RequestRunning, code: exit.Interrupted, says: "the group may have no primary"},
-		"the API server is gone": {cancel: false, result: v1alpha1.RequestRunning, code: exit.Unexpected, says: "does not answer"},
-		"the rules refuse it":    {cancel: false, result: v1alpha1.RequestRefused, code: exit.Refused, says: "R12: behind"},
-		"it was given up":        {cancel: false, result: v1alpha1.RequestFailed, code: exit.Unexpected, says: "R12: behind"},
+		"Ctrl-C": {
+			cancel: true,
+			result: v1alpha1.RequestRunning,
+			code:   exit.Interrupted,
+			says:   "the group may have no primary",
+		},
+		"the API server is gone": {
+			cancel: false,
+			result: v1alpha1.RequestRunning,
+			code:   exit.Unexpected,
+			says:   "does not answer",
+		},
+		"the rules refuse it": {
+			cancel: false,
+			result: v1alpha1.RequestRefused,
+			code:   exit.Refused,
+			says:   "R12: behind",
+		},
+		"it was given up": {
+			cancel: false,
+			result: v1alpha1.RequestFailed,
+			code:   exit.Unexpected,
+			says:   "R12: behind",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -273,7 +341,10 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 				if c.cancel {
 					cancel()
 				}
-				return []agops.Report{answered(seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary), id, c.result, "sales-1: R12: behind")}
+				return []agops.Report{
+					answered(seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary), id, c.result,
+						"sales-1: R12: behind"),
+				}
 			}
 			err := d.options.Run(ctx)
 			if exit.Of(err) != c.code || !strings.Contains(err.Error(), c.says) {
@@ -283,7 +354,8 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 				t.Errorf("what was begun was given away: %v", d.engine.released)
 			}
 			var e *exit.Error
-			if c.result == v1alpha1.RequestRunning && (!errors.As(err, &e) || !strings.Contains(e.Hint, "failover sales --direct")) {
+			if c.result == v1alpha1.RequestRunning &&
+				(!errors.As(err, &e) || !strings.Contains(e.Hint, "failover sales --direct")) {
 				t.Errorf("it does not say how to go on: %+v", e)
 			}
 		})
@@ -294,12 +366,16 @@ func TestDirectLooksForItselfAndNotAtTheStatus(t *testing.T) {
 	t.Parallel()
 	c := directOptions(t, nil)
 	c.options.To = "sales-0" // the status says sales-2 is primary
-	if err := c.options.Run(t.Context()); err != nil || c.engine.driven > 0 || !strings.Contains(c.errOut.String(), "sales-0 is already the primary") {
+	if err := c.options.Run(t.Context()); err != nil ||
+		c.engine.driven > 0 ||
+		!strings.Contains(c.errOut.String(), "sales-0 is already the primary") {
 		t.Errorf("%v\n%s", err, c.errOut)
 	}
 	c = directOptions(t, nil)
 	c.engine.err = errors.New("secrets is forbidden")
-	if err := c.options.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "secrets is forbidden") || !c.engine.closed {
+	if err := c.options.Run(t.Context()); err == nil ||
+		!strings.Contains(err.Error(), "secrets is forbidden") ||
+		!c.engine.closed {
 		t.Errorf("%v", err)
 	}
 }
@@ -320,7 +396,13 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 			d := directOptions(t, nil)
 			d.options.To = c.to
 			moving := seen("sales-1", ag.RoleResolving, ag.RoleSecondary, ag.RoleSecondary)
-			moving.Authority.Operation = &ag.Operation{ID: "o", Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-1"}
+			moving.Authority.Operation = &ag.Operation{
+				ID:     "o",
+				Kind:   ag.OperationFailover,
+				Phase:  ag.PhaseFencing,
+				From:   "sales-0",
+				Target: "sales-1",
+			}
 			d.engine.look = moving
 			d.engine.request = func() string { return "" }
 			d.engine.passes = func(string) []agops.Report {
@@ -328,7 +410,8 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 			}
 			err := d.options.Run(t.Context())
 			if exit.Of(err) != c.code || d.engine.driven != c.runs || len(d.api.Writes()) > 0 {
-				t.Errorf("exit %d (%v), %d passes, writes %v\n%s", exit.Of(err), err, d.engine.driven, d.api.Writes(), d.errOut)
+				t.Errorf("exit %d (%v), %d passes, writes %v\n%s",
+					exit.Of(err), err, d.engine.driven, d.api.Writes(), d.errOut)
 			}
 		})
 	}

@@ -45,8 +45,16 @@ type Options struct {
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "failover", Alone: "if no operator runs, add --direct to the same command"}, Engine: liveEngine,
-		NewID: func() string { return change.NewID("fo") }}
+	o := &Options{
+		Call: change.Call{
+			Factory: f,
+			Streams: s,
+			Verb:    "failover",
+			Alone:   "if no operator runs, add --direct to the same command",
+		},
+		Engine: liveEngine,
+		NewID:  func() string { return change.NewID("fo") },
+	}
 	cmd := &cobra.Command{
 		Use:     "failover NAME",
 		Aliases: []string{"switchover"},
@@ -79,10 +87,12 @@ run or the operator can finish it.`,
 	o.AddTo(cmd, 2*time.Minute)
 	fl := cmd.Flags()
 	fl.StringVar(&o.To, "to", "", "Replica that becomes the primary; by default the operator chooses")
-	fl.StringVar(&o.DataLoss, "allow-data-loss", "", "Force the failover and accept data loss: at most this many seconds of commits, or \"unlimited\"")
+	fl.StringVar(&o.DataLoss, "allow-data-loss", "",
+		"Force the failover and accept data loss: at most this many seconds of commits, or \"unlimited\"")
 	fl.Lookup("allow-data-loss").NoOptDefVal = "unlimited"
 	fl.BoolVar(&o.Direct, "direct", false, "Perform the failover from here, when no operator is running")
-	fl.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace, "With --direct: namespace of the operator")
+	fl.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace,
+		"With --direct: namespace of the operator")
 	return cmd
 }
 
@@ -154,7 +164,10 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 func (o *Options) intent() running.Change {
 	s := &o.Group.Status
 	c := running.Change{Kind: running.Switchover, Replicas: []string{s.PrimaryReplica}, Request: true}
-	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil || !p.Reachable || o.maxLoss != 0 || meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
+	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil ||
+		!p.Reachable ||
+		o.maxLoss != 0 ||
+		meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
 		c.Kind = running.Failover
 	}
 	return c
@@ -192,14 +205,21 @@ func maxLoss(text string) (int, error) {
 		d, err = time.ParseDuration(text + "s")
 	}
 	if err != nil || d < time.Second {
-		return 0, exit.Errorf(exit.Usage, "write it as --allow-data-loss=60, or --allow-data-loss=unlimited", "%q is not a number of seconds", text)
+		return 0, exit.Errorf(exit.Usage, "write it as --allow-data-loss=60, or --allow-data-loss=unlimited",
+			"%q is not a number of seconds", text)
 	}
 	return int(d / time.Second), nil
 }
 
 // request is the order of this call.
 func (o *Options) request(ctx context.Context) v1alpha1.Request {
-	return o.Seen(ctx, v1alpha1.Request{ID: o.NewID(), Kind: v1alpha1.RequestFailover, Target: o.target(), AllowDataLoss: o.maxLoss != 0, MaxLossSeconds: max(o.maxLoss, 0)})
+	return o.Seen(ctx, v1alpha1.Request{
+		ID:             o.NewID(),
+		Kind:           v1alpha1.RequestFailover,
+		Target:         o.target(),
+		AllowDataLoss:  o.maxLoss != 0,
+		MaxLossSeconds: max(o.maxLoss, 0),
+	})
 }
 
 // order shows the plan, asks, and sends the request.
@@ -245,13 +265,20 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 }
 
 // finish tells the answer.
-func (o *Options) finish(g *v1alpha1.SQLServerAvailabilityGroup, a v1alpha1.LastRequestStatus, r *change.Result, t *change.Trail) error {
+func (o *Options) finish(
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	a v1alpha1.LastRequestStatus,
+	r *change.Result,
+	t *change.Trail,
+) error {
 	r.To = a.Target
 	r.Result = a.Result
 	r.Reason = a.Reason
 	r.Message = a.Message
 	took := ""
-	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool { return h.RequestID == a.ID }); i >= 0 {
+	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool {
+		return h.RequestID == a.ID
+	}); i >= 0 {
 		h := g.Status.History[i]
 		r.From = h.From
 		r.To = h.To
@@ -271,7 +298,8 @@ func (o *Options) finish(g *v1alpha1.SQLServerAvailabilityGroup, a v1alpha1.Last
 		t.Done("%s promoted%s", r.To, took)
 		return nil
 	case v1alpha1.RequestRefused:
-		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica", "the operator refused the request: %s", a.Message)
+		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica",
+			"the operator refused the request: %s", a.Message)
 	}
 	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", a.Message)
 }

@@ -21,7 +21,8 @@ const lookAround = 3 * time.Second
 func (o *Options) outdated(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, lookAround)
 	defer cancel()
-	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil && lock.Silent() {
+	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil &&
+		lock.Silent() {
 		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(lock.Age))
 	}
 	g := o.Group
@@ -29,7 +30,10 @@ func (o *Options) outdated(ctx context.Context) string {
 		return "" // the status already says that there is no primary, or that a promotion is in progress
 	}
 	var l coordinationv1.Lease
-	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}, &l); err != nil {
+	if err := o.Client.Get(ctx, client.ObjectKey{
+		Namespace: g.Namespace,
+		Name:      v1alpha1.LeaseName(g.Name),
+	}, &l); err != nil {
 		return ""
 	}
 	limit := 2 * g.Spec.AutomaticFailover.Timing.Effective().A

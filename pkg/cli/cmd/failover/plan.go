@@ -30,7 +30,11 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	if o.maxLoss != 0 {
 		verb = "Force failover of"
 	}
-	p := &change.Plan{Title: fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"), to), Level: change.Outage, Word: g.Name}
+	p := &change.Plan{
+		Title: fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"), to),
+		Level: change.Outage,
+		Word:  g.Name,
+	}
 	for _, r := range candidates(g, o.To) {
 		if r.Name == g.Status.PrimaryReplica || (o.To != "" && r.Name != o.To) {
 			continue
@@ -46,8 +50,10 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		p.Add("direct", "this command performs the failover: do not interrupt it")
 	}
 	if o.maxLoss == 0 {
-		p.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(g), cmp.Or(g.Status.PrimaryReplica, "-"))
-		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable { // a failover waits for no timeout
+		p.Add("effect", "writes stop %s; sessions on %s are closed",
+			change.Expected(g), cmp.Or(g.Status.PrimaryReplica, "-"))
+		// a failover waits for no timeout
+		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable {
 			o.AddOutage(ctx, p, o.choice(candidates(g, o.To)))
 		}
 		p.Add("loss", "none: the switchover is refused unless the target has every commit")
@@ -57,12 +63,16 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		return p
 	}
 	p.Raise(change.Loss)
-	p.Add("effect", "sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s", humanize.Duration(g.Spec.AutomaticFailover.Timing.Effective().D()))
+	p.Add("effect", "sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s",
+		humanize.Duration(g.Spec.AutomaticFailover.Timing.Effective().D()))
 	p.Add("loss", "%s", o.lossText(g))
 	for _, c := range cmp.Or(g.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates {
 		if c.Grouped && !slices.Contains(c.Holders, o.To) {
-			p.Add("risk", "%s will not open on %s without certificate 0x%s, which it has not reported; bring back %s first, or create the certificate from your backup of it",
-				strings.Join(append([]string{c.Database}, c.Others...), ", "), o.To, c.Thumbprint, strings.Join(c.Holders, " or "))
+			p.Add("risk",
+				"%s will not open on %s without certificate 0x%s, which it has not reported; bring back %s first, "+
+					"or create the certificate from your backup of it",
+				strings.Join(append([]string{c.Database}, c.Others...), ", "), o.To, c.Thumbprint,
+				strings.Join(c.Holders, " or "))
 		}
 	}
 	if why := o.secondWriter(g); why != "" {
@@ -98,7 +108,8 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 	if g.Status.PrimaryReplica == "" {
 		since := ""
-		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status != metav1.ConditionTrue {
+		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable); c != nil &&
+			c.Status != metav1.ConditionTrue {
 			since = " since " + humanize.RFC3339(c.LastTransitionTime.Time)
 		}
 		return known + "; no primary" + since
@@ -106,7 +117,8 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	var databases []string
 	if t := change.StatusOf(g, o.To); t != nil {
 		for _, d := range t.Databases {
-			databases = append(databases, fmt.Sprintf("%s is %s", d.Name, cmp.Or(d.SynchronizationState, "in an unknown state")))
+			databases = append(databases,
+				fmt.Sprintf("%s is %s", d.Name, cmp.Or(d.SynchronizationState, "in an unknown state")))
 		}
 	}
 	if len(databases) > 0 {
@@ -145,13 +157,15 @@ func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		}
 	}
 	if holder == "" && len(others) > 0 {
-		return fmt.Sprintf("the last primary is not known and may be %s: if only the network is down, it may keep accepting writes beside %s, and those are lost too. First make sure that it is stopped",
+		return fmt.Sprintf("the last primary is not known and may be %s: if only the network is down, "+
+			"it may keep accepting writes beside %s, and those are lost too. First make sure that it is stopped",
 			strings.Join(others, " or "), o.To)
 	}
 	if !silent || len(others) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%[1]s and %[2]s do not respond: if only the network is down, %[1]s keeps accepting writes beside %[3]s, and those are lost too. First make sure that %[1]s is stopped",
+	return fmt.Sprintf("%[1]s and %[2]s do not respond: if only the network is down, %[1]s keeps accepting writes "+
+		"beside %[3]s, and those are lost too. First make sure that %[1]s is stopped",
 		holder, strings.Join(others, ", "), o.To)
 }
 
@@ -161,7 +175,11 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 	var rows []change.Candidate
 	for _, r := range g.Status.ReplicaStatuses {
 		_, why := ag.SplitRefusal(r.FailoverRefusal)
-		row := change.Candidate{Name: r.Name, Role: r.Role, Ready: cluster.CouldTakeOver(&r) || (r.Name == to && why == advice.FailoverModeManual)}
+		row := change.Candidate{
+			Name:  r.Name,
+			Role:  r.Role,
+			Ready: cluster.CouldTakeOver(&r) || (r.Name == to && why == advice.FailoverModeManual),
+		}
 		if !row.Ready {
 			row.Refusal = r.FailoverRefusal
 		}

@@ -7,11 +7,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// target returns the replica that the request names. While major versions are mixed, the operator must not choose another
-// one than the plan has described.
+// target returns the replica that the request names. While major versions are mixed, the operator must not choose
+// another one than the plan has described.
 func (o *Options) target() string {
 	g := o.Group
-	if o.To != "" || !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return change.Upgraded(g, r.Name) }) {
+	if o.To != "" ||
+		!slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+			return change.Upgraded(g, r.Name)
+		}) {
 		return o.To
 	}
 	return o.choice(candidates(g, ""))
@@ -24,18 +27,22 @@ func (o *Options) addUpgrade(p *change.Plan) {
 		for _, r := range g.Status.ReplicaStatuses {
 			differs := r.Version != "" && g.Status.Version != "" && r.Version != g.Status.Version
 			if differs && (to == "" || to == r.Name) && r.AvailabilityMode != v1alpha1.ConfigurationOnly {
-				p.Add("build", "%s runs SQL Server %s, and the primary %s; --to chooses the target", r.Name, r.Version, g.Status.Version)
+				p.Add("build", "%s runs SQL Server %s, and the primary %s; --to chooses the target",
+					r.Name, r.Version, g.Status.Version)
 			}
 		}
 		return
 	}
 	p.AddUpgrade(g.Status.Version, change.StatusOf(g, to).Version, g.Status.Backup)
 	if g.ManualMajorVersion() {
-		// Otherwise the operator is about to take this step itself, and --yes is enough, as in the scripts of earlier releases.
+		// Otherwise the operator is about to take this step itself, and --yes is enough, as in the
+		// scripts of earlier releases.
 		p.Raise(change.Copy)
 	}
 	p.Add("next", "the operator upgrades the other replicas at once, because they cannot follow a newer primary")
 	if g.NeedsEverySecondary() {
-		p.Add("writes", "blocked until those replicas are back, which takes minutes: commits need every secondary. One more replica avoids that")
+		p.Add("writes",
+			"blocked until those replicas are back, which takes minutes: commits need every secondary. "+
+				"One more replica avoids that")
 	}
 }

@@ -26,7 +26,8 @@ SQL Server stays stopped when the pod or the operator restarts; the pod, the vol
 fenced the replica, when and why is recorded in an annotation of the group.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "unknown verb %q: expected on, off or list", args[0])
+				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
+					"unknown verb %q: expected on, off or list", args[0])
 			}
 			return nil
 		},
@@ -55,7 +56,8 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
-	cmd.Flags().StringVar(&o.OperatorNamespace, "operator-namespace", defaultOperatorNamespace, "Namespace of the operator")
+	cmd.Flags().StringVar(&o.OperatorNamespace, "operator-namespace", defaultOperatorNamespace,
+		"Namespace of the operator")
 	return cmd
 }
 

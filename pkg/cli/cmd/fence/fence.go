@@ -36,7 +36,9 @@ type act func(context.Context, *change.Result) error
 
 // Run one of the two, for a group or for an instance.
 func (o *Options) Run(ctx context.Context, group, instance act) error {
-	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, r *change.Result) error { return o.run(ctx, r, group, instance) })
+	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, r *change.Result) error {
+		return o.run(ctx, r, group, instance)
+	})
 }
 
 func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) error {
@@ -44,7 +46,8 @@ func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) e
 		return err
 	}
 	if o.Instance != nil && o.Target != o.Instance.ReplicaName() {
-		return exit.Errorf(exit.NotFound, "use the name of that server", "%s is an instance, and its only server is %s", o.Name, o.Instance.ReplicaName())
+		return exit.Errorf(exit.NotFound, "use the name of that server",
+			"%s is an instance, and its only server is %s", o.Name, o.Instance.ReplicaName())
 	}
 	if o.Instance == nil {
 		if err := o.Replica(o.Target); err != nil {
@@ -69,7 +72,11 @@ func (o *Options) fenced(x client.Object) ([]v1alpha1.FencedReplica, error) {
 		if o.Instance != nil {
 			kind = "sqli"
 		}
-		return nil, exit.With(exit.Unexpected, "show it: "+o.Factory.Program().Kubectl("get %s -n %s %s -o yaml", kind, o.Namespace, o.Name), err)
+		return nil, exit.With(
+			exit.Unexpected,
+			"show it: "+o.Factory.Program().Kubectl("get %s -n %s %s -o yaml", kind, o.Namespace, o.Name),
+			err,
+		)
 	}
 	return list, nil
 }
@@ -122,7 +129,8 @@ func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, w
 	})
 }
 
-// refuse is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over from the primary.
+// refuse is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over
+// from the primary.
 func (o *Options) refuse(ctx context.Context, w change.Without) error {
 	g := o.Group
 	status := o.Command("status", o.Name) + " shows every replica"
@@ -130,11 +138,13 @@ func (o *Options) refuse(ctx context.Context, w change.Without) error {
 	case !g.Status.InitializationComplete:
 		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
 	case w.Primary && len(w.Successors) == 0:
-		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
+		return exit.Errorf(exit.Refused,
+			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
 	case w.NoQuorum():
 		return exit.Errorf(exit.Refused, status,
-			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, writes stop at the next configuration change", o.Target, w.Left, w.Voters)
+			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, "+
+				"writes stop at the next configuration change", o.Target, w.Left, w.Voters)
 	case w.Stalls() && w.Required:
 		return exit.Errorf(exit.Refused, status, "cannot fence %s: %s", o.Target, w.Describe())
 	case w.Primary && g.Status.PrimaryReplica != "":
@@ -151,18 +161,24 @@ func (o *Options) operatorActs(ctx context.Context) error {
 		return nil //nolint:nilerr // a courtesy: without the right to read it nothing is known
 	}
 	return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name, "--direct"),
-		"cannot fence %s: it is the primary, and there has been no heartbeat for %s from the operator, which has to switch over first", o.Target, humanize.Age(lock.Age.Truncate(time.Second)))
+		"cannot fence %s: it is the primary, and there has been no heartbeat for %s from the operator, "+
+			"which has to switch over first", o.Target, humanize.Age(lock.Age.Truncate(time.Second)))
 }
 
 // plan is what will happen.
 func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
 	g := o.Group
-	p := &change.Plan{Title: fmt.Sprintf("Fence %s/%s: %s", g.Namespace, g.Name, o.Target), Level: change.Reversible, Word: o.Target,
-		Undo: o.Command("fence off", o.Name, o.Target)}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Fence %s/%s: %s", g.Namespace, g.Name, o.Target),
+		Level: change.Reversible,
+		Word:  o.Target,
+		Undo:  o.Command("fence off", o.Name, o.Target),
+	}
 	switch {
 	case w.Primary:
 		p.Add("checks", "can take over without data loss: %s", strings.Join(w.Successors, ", "))
-		p.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped", change.Expected(g), o.Target)
+		p.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
+			change.Expected(g), o.Target)
 		o.AddOutage(ctx, p, w.Successors...)
 		o.AddLeftBehind(p)
 		p.Raise(change.Outage)
@@ -174,14 +190,18 @@ func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
 		p.Raise(change.Outage)
 	}
 	if w.Headless {
-		p.Add("risk", "there is no primary: without %s, fewer replicas can prove what was committed, and failover may stay blocked", o.Target)
+		p.Add("risk",
+			"there is no primary: without %s, fewer replicas can prove what was committed, "+
+				"and failover may stay blocked", o.Target)
 		p.Raise(change.Copy)
 	}
 	if w.LastCandidate {
 		p.Add("risk", "afterwards no replica can take over from the primary: if it fails, writes stop until you act")
 		p.Raise(change.Copy)
 	}
-	p.Add("after", "the pod and its data are kept; until %s is back, the primary cannot truncate its transaction log: watch its disk space", o.Target)
+	p.Add("after",
+		"the pod and its data are kept; until %s is back, the primary cannot truncate its transaction log: "+
+			"watch its disk space", o.Target)
 	p.Add("undo", "%s", p.Undo)
 	return p
 }
@@ -248,9 +268,13 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 		if err != nil {
 			return err
 		}
-		return change.WriteFences(g, slices.DeleteFunc(now, func(f v1alpha1.FencedReplica) bool { return f.Replica == o.Target }))
+		return change.WriteFences(g, slices.DeleteFunc(now, func(f v1alpha1.FencedReplica) bool {
+			return f.Replica == o.Target
+		}))
 	}
-	if applied, err := o.Apply(r, p, "", func() error { return o.Patch(ctx, "unfence a replica of", apply) }); !applied {
+	if applied, err := o.Apply(r, p, "", func() error {
+		return o.Patch(ctx, "unfence a replica of", apply)
+	}); !applied {
 		return err
 	}
 	t := o.Trail(r)

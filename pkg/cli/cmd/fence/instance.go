@@ -35,8 +35,11 @@ func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence}); err != nil {
 		return err
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Outage,
-		Undo: o.Command("fence off", o.Name, o.Target)}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target),
+		Level: change.Outage,
+		Undo:  o.Command("fence off", o.Name, o.Target),
+	}
 	p.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
 	p.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
 	p.Add("undo", "%s", p.Undo)

@@ -79,11 +79,25 @@ func (o *listOptions) run(ctx context.Context) error {
 	for _, x := range objects {
 		fenced, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
 		if err != nil {
-			fmt.Fprintf(o.streams.ErrOut, "%s %s/%s: %v\n", o.streams.Mark(iostreams.MarkWarn), x.GetNamespace(), x.GetName(), err)
+			fmt.Fprintf(
+				o.streams.ErrOut,
+				"%s %s/%s: %v\n",
+				o.streams.Mark(iostreams.MarkWarn),
+				x.GetNamespace(),
+				x.GetName(),
+				err,
+			)
 			continue
 		}
 		for _, f := range fenced {
-			it := Item{Namespace: x.GetNamespace(), Group: x.GetName(), Replica: f.Replica, By: f.By, Reason: f.Reason, State: stateOf(x, f.Replica)}
+			it := Item{
+				Namespace: x.GetNamespace(),
+				Group:     x.GetName(),
+				Replica:   f.Replica,
+				By:        f.By,
+				Reason:    f.Reason,
+				State:     stateOf(x, f.Replica),
+			}
 			if f.Since != nil {
 				it.Since = f.Since.UTC().Format(time.RFC3339)
 			}
@@ -140,7 +154,8 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, opts...); err != nil {
 		if meta.IsNoMatchError(err) {
-			return nil, exit.Errorf(exit.NotFound, o.factory.Program().In("").Install(), "the operator is not installed in this cluster")
+			return nil, exit.Errorf(exit.NotFound, o.factory.Program().In("").Install(),
+				"the operator is not installed in this cluster")
 		}
 		return nil, fmt.Errorf("list availability groups: %w", err)
 	}
@@ -170,7 +185,8 @@ func (o *listOptions) named(ctx context.Context, c client.Client, ns string) ([]
 	}
 	i := &v1alpha1.SQLServerInstance{}
 	if err := c.Get(ctx, key, i); err != nil {
-		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances", "there is no availability group or instance %s in namespace %s", o.name, ns)
+		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances",
+			"there is no availability group or instance %s in namespace %s", o.name, ns)
 	}
 	return []client.Object{i}, nil
 }

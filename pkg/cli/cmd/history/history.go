@@ -89,9 +89,11 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g); err != nil {
 		switch {
 		case meta.IsNoMatchError(err):
-			return exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(), "the operator is not installed in this cluster")
+			return exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+				"the operator is not installed in this cluster")
 		case apierrors.IsNotFound(err):
-			return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances", "there is no availability group %s in namespace %s", o.Name, ns)
+			return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances",
+				"there is no availability group %s in namespace %s", o.Name, ns)
 		}
 		return fmt.Errorf("read the availability group %s: %w", o.Name, err)
 	}
@@ -119,7 +121,9 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(s.ColorOut(), st, text) }
 	grid := ui.Table{
 		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
-		Right:  []string{"TOOK"}, Whole: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"}, Width: width,
+		Right:  []string{"TOOK"},
+		Whole:  []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"},
+		Width:  width,
 		Paint: func(col, cell string, _ int) string {
 			switch {
 			case col == "LOSS" && cell != "none":
@@ -135,7 +139,16 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 	// The newest stands last, next to the prompt.
 	for i := len(d.Items) - 1; i >= 0; i-- {
 		x := d.Items[i]
-		grid.Rows = append(grid.Rows, []string{when(x), cmp.Or(x.KindWord(), "-"), cmp.Or(x.From, "-"), cmp.Or(x.To, "-"), x.Took(), x.Loss, cmp.Or(x.Result, "-"), cmp.Or(x.Cause, "-")})
+		grid.Rows = append(grid.Rows, []string{
+			when(x),
+			cmp.Or(x.KindWord(), "-"),
+			cmp.Or(x.From, "-"),
+			cmp.Or(x.To, "-"),
+			x.Took(),
+			x.Loss,
+			cmp.Or(x.Result, "-"),
+			cmp.Or(x.Cause, "-"),
+		})
 	}
 	var b strings.Builder
 	if !o.Verbose {
@@ -154,7 +167,12 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 
 // outages is their table, newest last.
 func outages(list []rolechanges.Outage, width int) string {
-	grid := ui.Table{Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"}, Right: []string{"FOR"}, Whole: []string{"WRITES DOWN SINCE", "FOR"}, Width: width}
+	grid := ui.Table{
+		Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"},
+		Right:  []string{"FOR"},
+		Whole:  []string{"WRITES DOWN SINCE", "FOR"},
+		Width:  width,
+	}
 	for _, o := range slices.Backward(list) {
 		length := "ongoing"
 		if o.Ended != nil {
@@ -169,11 +187,21 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 	if b.Len() > 0 {
 		b.WriteString("\n")
 	}
-	fmt.Fprintf(b, "%s  %s  %s -> %s  %s\n", when(x), paint(iostreams.StyleBold, status.Kind(x.Kind)), cmp.Or(x.From, "-"), cmp.Or(x.To, "-"), cmp.Or(x.Result, "-"))
+	fmt.Fprintf(
+		b,
+		"%s  %s  %s -> %s  %s\n",
+		when(x),
+		paint(iostreams.StyleBold, status.Kind(x.Kind)),
+		cmp.Or(x.From, "-"),
+		cmp.Or(x.To, "-"),
+		cmp.Or(x.Result, "-"),
+	)
 	fmt.Fprintf(b, "  why   %s\n", cmp.Or(x.Cause, "-"))
 	fmt.Fprintf(b, "  took  %s · loss %s · epoch %d\n", x.Took(), x.Loss, x.Epoch)
 	for _, s := range x.Steps {
-		fmt.Fprintf(b, "  %s %6s  %s\n", paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.AfterSeconds)), s.What)
+		fmt.Fprintf(
+			b, "  %s %6s  %s\n", paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.AfterSeconds)), s.What,
+		)
 	}
 }
 

@@ -41,14 +41,39 @@ func withHistory(t *testing.T) *clitest.API {
 	g.Status.PrimaryReplica = "sales-1"
 	g.Status.History = []v1alpha1.RoleChange{
 		{
-			Kind: "forced", From: "sales-2", To: "sales-1", Cause: "requested by alice@example.com: node-c burnt", Epoch: 9, Result: "done",
-			StartedAt: at(time.Hour), CompletedAt: at(time.Hour + 31*time.Second),
+			Kind:        "forced",
+			From:        "sales-2",
+			To:          "sales-1",
+			Cause:       "requested by alice@example.com: node-c burnt",
+			Epoch:       9,
+			Result:      "done",
+			StartedAt:   at(time.Hour),
+			CompletedAt: at(time.Hour + 31*time.Second),
 		},
 		{
-			Kind: "automatic", From: "sales-0", To: "sales-2", Cause: "its container ended (exit code 137)", Epoch: 8, Result: "done", StartedAt: at(0), CompletedAt: at(4 * time.Second),
-			Timeline: []v1alpha1.TimelineEntry{{At: at(0), What: "sales-2 wins: nominated"}, {At: at(2 * time.Second), What: "promote sales-2; fenced by death"}, {At: at(4 * time.Second), What: "sales-2 is PRIMARY"}},
+			Kind:        "automatic",
+			From:        "sales-0",
+			To:          "sales-2",
+			Cause:       "its container ended (exit code 137)",
+			Epoch:       8,
+			Result:      "done",
+			StartedAt:   at(0),
+			CompletedAt: at(4 * time.Second),
+			Timeline: []v1alpha1.TimelineEntry{
+				{At: at(0), What: "sales-2 wins: nominated"},
+				{At: at(2 * time.Second), What: "promote sales-2; fenced by death"},
+				{At: at(4 * time.Second), What: "sales-2 is PRIMARY"},
+			},
 		},
-		{Kind: "planned", From: "sales-0", To: "sales-1", Cause: "requested", Epoch: 7, Result: "aborted", StartedAt: at(-time.Hour)},
+		{
+			Kind:      "planned",
+			From:      "sales-0",
+			To:        "sales-1",
+			Cause:     "requested",
+			Epoch:     7,
+			Result:    "aborted",
+			StartedAt: at(-time.Hour),
+		},
 	}
 	a := clitest.Start(t)
 	a.Add(t, g, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "fresh"}})
@@ -77,7 +102,11 @@ func TestOutages_AreCountedFromTheirStart(t *testing.T) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "cut"}}
 	g.Status.Outages = []v1alpha1.Outage{
 		{StartedAt: metav1.NewTime(start.Add(time.Hour)), Cause: "commits are blocked"},
-		{StartedAt: metav1.NewTime(start), EndedAt: &metav1.Time{Time: start.Add(42 * time.Second)}, Cause: "there is no primary"},
+		{
+			StartedAt: metav1.NewTime(start),
+			EndedAt:   &metav1.Time{Time: start.Add(42 * time.Second)},
+			Cause:     "there is no primary",
+		},
 	}
 	a := clitest.Start(t)
 	a.Add(t, g)
@@ -111,7 +140,9 @@ func TestVerbose_ShowsTheSteps(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"2026-08-22T08:15:17Z  automatic failover  sales-0 -> sales-2  done\n  why   its container ended (exit code 137)\n  took  4s · loss none · epoch 8\n  ✔    +0s  sales-2 wins: nominated\n",
+		"2026-08-22T08:15:17Z  automatic failover  sales-0 -> sales-2  done\n" +
+			"  why   its container ended (exit code 137)\n  took  4s · loss none · epoch 8\n" +
+			"  ✔    +0s  sales-2 wins: nominated\n",
 		"✔    +4s  sales-2 is PRIMARY", "took  31s · loss accepted",
 	} {
 		if !strings.Contains(out, want) {
@@ -130,7 +161,10 @@ func TestJSON_KnowsWhoAndNeverInventsATime(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &d); err != nil {
 		t.Fatal(err)
 	}
-	if d.Items[0].By != "alice@example.com" || *d.Items[1].TookSeconds != 4 || d.Items[2].TookSeconds != nil || len(d.Items[1].Steps) != 3 {
+	if d.Items[0].By != "alice@example.com" ||
+		*d.Items[1].TookSeconds != 4 ||
+		d.Items[2].TookSeconds != nil ||
+		len(d.Items[1].Steps) != 3 {
 		t.Errorf("got %+v", d.Items)
 	}
 	if strings.Contains(out, `"steps": null`) {
@@ -141,7 +175,12 @@ func TestJSON_KnowsWhoAndNeverInventsATime(t *testing.T) {
 func TestErrors_HaveTheirCodes(t *testing.T) {
 	t.Parallel()
 	a := withHistory(t)
-	for args, want := range map[string]exit.Code{"nobody": exit.NotFound, "sales -o xml": exit.Usage, "": exit.Usage, "fresh": exit.OK} {
+	for args, want := range map[string]exit.Code{
+		"nobody":       exit.NotFound,
+		"sales -o xml": exit.Usage,
+		"":             exit.Usage,
+		"fresh":        exit.OK,
+	} {
 		if _, _, err := run(t, a, 0, strings.Fields(args)...); exit.Of(err) != want {
 			t.Errorf("%q: got %v, want code %d", args, err, want)
 		}

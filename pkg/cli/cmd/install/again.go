@@ -13,9 +13,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// keep takes the options without which the operator would not start, or would get more rights, from an earlier installation. It
-// says what it keeps and what it drops.
-func (o *Options) keep(ctx context.Context, c client.Reader, present *installation.Installation, report *ui.Progress) error {
+// keep takes the options without which the operator would not start, or would get more rights, from an earlier
+// installation. It says what it keeps and what it drops.
+func (o *Options) keep(
+	ctx context.Context,
+	c client.Reader,
+	present *installation.Installation,
+	report *ui.Progress,
+) error {
 	program := o.Factory.Program()
 	last, err := installation.Earlier(ctx, c, o.Render.Namespace, present, program)
 	if last == nil {
@@ -34,7 +39,8 @@ func (o *Options) keep(ctx context.Context, c client.Reader, present *installati
 		case "image":
 			o.Render.Image = last.Image
 			if manifests.ImageVersion(last.Image) != version.Get().Version {
-				report.Warn("the operator is not upgraded, because its image names one build; for another one, use --image or make deploy")
+				report.Warn("the operator is not upgraded, because its image names one build; for another one, " +
+					"use --image or make deploy")
 			}
 		case "image-pull-secret":
 			o.Render.ImagePullSecrets = last.ImagePullSecrets
@@ -50,15 +56,18 @@ func (o *Options) keep(ctx context.Context, c client.Reader, present *installati
 		report.Done("kept from the last installation: %s", strings.Join(kept, " "))
 	}
 	if len(dropped) > 0 {
-		report.Warn("install drops these options of the last installation, which upgrade would keep: %s", strings.Join(dropped, " "))
+		report.Warn("install drops these options of the last installation, which upgrade would keep: %s",
+			strings.Join(dropped, " "))
 	}
 	if narrower(o.Render.WatchNamespaces, last.WatchNamespaces) {
-		report.Warn("install leaves the operator its rights in the namespaces that it no longer watches; to remove them afterwards: %s", program.Command("upgrade"))
+		report.Warn("install leaves the operator its rights in the namespaces that it no longer watches; "+
+			"to remove them afterwards: %s", program.Command("upgrade"))
 	}
 	return nil
 }
 
 // narrower reports whether a namespace is no longer watched. An empty list means all.
 func narrower(now, before []string) bool {
-	return len(now) > 0 && (len(before) == 0 || slices.ContainsFunc(before, func(ns string) bool { return !slices.Contains(now, ns) }))
+	return len(now) > 0 &&
+		(len(before) == 0 || slices.ContainsFunc(before, func(ns string) bool { return !slices.Contains(now, ns) }))
 }

@@ -64,28 +64,71 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 		want    manifests.Options
 		says    string
 	}{
-		"another option":         {cluster: clusterWith(t, mirror), args: "--monitoring", want: monitored, says: kept},
-		"an older mirror":        {cluster: clusterWith(t, limited("mirror/op:0.1.0")), args: "", want: mirror, says: kept},
-		"an older default image": {cluster: clusterWith(t, older), args: "", want: manifests.Default(), says: "operator installed"},
-		"one older build":        {cluster: clusterWith(t, pinned), args: "", want: pinned, says: "is not upgraded"},
-		"another registry":       {cluster: clusterWith(t, pinned), args: "--registry=r", want: limited("r/kubectl-mssql:" + v), says: ": --image-pull-secret=mirror"},
-		"no settings":            {cluster: clusterWith(t, mirror, "ConfigMap"), args: "", want: mirror, says: "stored options are unknown"},
-		"unreadable settings":    {cluster: spoilSettings(clusterWith(t, mirror)), args: "", want: mirror, says: "stored options are unknown"},
-		"no Deployment":          {cluster: clusterWith(t, mirror, "Deployment"), args: "", want: mirror, says: kept},
-		"a dry run":              {cluster: clusterWith(t, monitored), args: "--dry-run=server", want: monitored, says: kept},
-		"wider on purpose":       {cluster: clusterWith(t, mirror), args: "--watch-namespaces= --image-pull-secret= --image=" + manifests.Default().Image, want: manifests.Default(), says: "operator installed"},
-		"narrower":               {cluster: clusterWith(t, older), args: kept, want: mirror, says: "kubectl mssql upgrade"},
+		"another option": {cluster: clusterWith(t, mirror), args: "--monitoring", want: monitored, says: kept},
+		"an older mirror": {
+			cluster: clusterWith(t, limited("mirror/op:0.1.0")),
+			args:    "",
+			want:    mirror,
+			says:    kept,
+		},
+		"an older default image": {
+			cluster: clusterWith(t, older),
+			args:    "",
+			want:    manifests.Default(),
+			says:    "operator installed",
+		},
+		"one older build": {cluster: clusterWith(t, pinned), args: "", want: pinned, says: "is not upgraded"},
+		"another registry": {
+			cluster: clusterWith(t, pinned),
+			args:    "--registry=r",
+			want:    limited("r/kubectl-mssql:" + v),
+			says:    ": --image-pull-secret=mirror",
+		},
+		"no settings": {
+			cluster: clusterWith(t, mirror, "ConfigMap"),
+			args:    "",
+			want:    mirror,
+			says:    "stored options are unknown",
+		},
+		"unreadable settings": {
+			cluster: spoilSettings(clusterWith(t, mirror)),
+			args:    "",
+			want:    mirror,
+			says:    "stored options are unknown",
+		},
+		"no Deployment": {cluster: clusterWith(t, mirror, "Deployment"), args: "", want: mirror, says: kept},
+		"a dry run": {
+			cluster: clusterWith(t, monitored),
+			args:    "--dry-run=server",
+			want:    monitored,
+			says:    kept,
+		},
+		"wider on purpose": {
+			cluster: clusterWith(t, mirror),
+			args:    "--watch-namespaces= --image-pull-secret= --image=" + manifests.Default().Image,
+			want:    manifests.Default(),
+			says:    "operator installed",
+		},
+		"narrower": {
+			cluster: clusterWith(t, older),
+			args:    kept,
+			want:    mirror,
+			says:    "kubectl mssql upgrade",
+		},
 	} {
 		r := call(t, c.cluster, strings.Fields(c.args)...)
 		if r.err != nil || !strings.Contains(r.errOut, c.says) {
 			t.Errorf("%s: %v, want %q in\n%s", name, r.err, c.says, r.errOut)
 		}
-		data, _, _ := unstructured.NestedStringMap(c.cluster.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data")
+		data, _, _ := unstructured.NestedStringMap(
+			c.cluster.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data",
+		)
 		got, err := manifests.ReadSettings(&corev1.ConfigMap{Data: data})
 		if diff := cmp.Diff(c.want, got.Options); err != nil || diff != "" {
 			t.Errorf("%s: %v (-want +got):\n%s", name, err, diff)
 		}
-		if wider := strings.Contains(r.out, "clusterrole/"+manifests.Name+" created"); wider != (name == "wider on purpose") {
+		if wider := strings.Contains(r.out,
+			"clusterrole/"+manifests.Name+" created"); wider != (name == "wider on purpose") {
 			t.Errorf("%s: the rights for all namespaces:\n%s", name, r.out)
 		}
 	}
@@ -101,17 +144,22 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 	o.Monitoring = true
 	o.NodeSelector = map[string]string{"b": "2", "a": "1"}
 	o.Tolerations = []corev1.Toleration{{Key: "k", Value: "v", Effect: corev1.TaintEffectNoSchedule}}
-	o.Patches = []string{"{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + manifests.Name + ", labels: {a: b}}}"}
+	o.Patches = []string{
+		"{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + manifests.Name + ", labels: {a: b}}}",
+	}
 	for field, value := range reflect.ValueOf(o).Fields() {
 		if value.IsZero() {
 			t.Errorf("the test lacks the option %s", field.Name)
 		}
 	}
-	const dropped = "--image-pull-policy=Never --replicas=3 --log-level=debug --node-selector=a=1,b=2 --tolerations=k=v:NoSchedule --network-policy=true --monitoring=true"
-	if r := call(t, clusterWith(t, o), "--quiet", "--wait=false"); r.err != nil || !strings.Contains(r.errOut, ": "+dropped+" --patch=FILE") {
+	const dropped = "--image-pull-policy=Never --replicas=3 --log-level=debug --node-selector=a=1,b=2 " +
+		"--tolerations=k=v:NoSchedule --network-policy=true --monitoring=true"
+	if r := call(t, clusterWith(t, o), "--quiet", "--wait=false"); r.err != nil ||
+		!strings.Contains(r.errOut, ": "+dropped+" --patch=FILE") {
 		t.Errorf("%v\n%s", r.err, r.errOut)
 	}
-	if r := call(t, clusterWith(t, o), strings.Fields(dropped)...); r.err != nil || !strings.Contains(r.errOut, ": --patch=FILE") {
+	if r := call(t, clusterWith(t, o), strings.Fields(dropped)...); r.err != nil ||
+		!strings.Contains(r.errOut, ": --patch=FILE") {
 		t.Errorf("with the flags that it has listed: %v\n%s", r.err, r.errOut)
 	}
 }

@@ -85,7 +85,8 @@ running, without automatic failover.`,
 	}
 	fl := cmd.Flags()
 	o.flags.Add(fl)
-	fl.StringVar(&o.DryRun, "dry-run", "", "Change nothing. client: print the manifests; server: have the API server validate them")
+	fl.StringVar(&o.DryRun, "dry-run", "",
+		"Change nothing. client: print the manifests; server: have the API server validate them")
 	fl.StringVarP(&o.Output, "output", "o", "", "Output format with --dry-run=client: yaml")
 	fl.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
 	fl.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
@@ -101,7 +102,8 @@ func (o *Options) Validate() error {
 	switch o.DryRun {
 	case "", "client", "server":
 	default:
-		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server", "--dry-run must be client or server, got %q", o.DryRun)
+		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
+			"--dry-run must be client or server, got %q", o.DryRun)
 	}
 	switch {
 	case o.Output != "" && o.Output != "yaml":
@@ -109,7 +111,8 @@ func (o *Options) Validate() error {
 	case o.Output != "" && o.DryRun != "client":
 		return exit.Errorf(exit.Usage, "add --dry-run=client", "-o yaml needs --dry-run=client")
 	case o.Record != "" && o.DryRun != "":
-		return exit.Errorf(exit.Usage, "use only one of them", "--record and --dry-run cannot be combined: a dry run applies nothing")
+		return exit.Errorf(exit.Usage, "use only one of them",
+			"--record and --dry-run cannot be combined: a dry run applies nothing")
 	}
 	return nil
 }
@@ -180,9 +183,14 @@ func (o *Options) Run(ctx context.Context) error {
 }
 
 // apply sends the objects and prints one line for each.
-func (o *Options) apply(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) (changed int, err error) {
+func (o *Options) apply(
+	ctx context.Context,
+	c client.Client,
+	objects []*unstructured.Unstructured,
+) (changed int, err error) {
 	_, err = manifests.Apply(ctx, c, objects, manifests.ApplyOptions{
-		ForceConflicts: o.ForceConflicts, DryRun: o.DryRun == "server",
+		ForceConflicts: o.ForceConflicts,
+		DryRun:         o.DryRun == "server",
 		Report: func(a manifests.Applied) {
 			if a.Result != manifests.Unchanged {
 				changed++
@@ -193,7 +201,8 @@ func (o *Options) apply(ctx context.Context, c client.Client, objects []*unstruc
 	return changed, err
 }
 
-// before refuses to fight with another tool, keeps options of an earlier installation, and looks at what check --pre looks at.
+// before refuses to fight with another tool, keeps options of an earlier installation, and looks at what
+// check --pre looks at.
 func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progress) error {
 	if err := installation.NeedMonitoring(c, o.Render); err != nil {
 		return err
@@ -207,7 +216,9 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 			return err
 		}
 	}
-	if err := installation.RefuseStepBack(present, manifests.ImageVersion(o.Render.Image), o.Factory.Program()); err != nil {
+	if err := installation.RefuseStepBack(
+		present, manifests.ImageVersion(o.Render.Image), o.Factory.Program(),
+	); err != nil {
 		return err
 	}
 	// Only now: a kept image would hide that the plugin, with its CRDs, is older than the operator.
@@ -232,7 +243,13 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 		return err
 	}
 	report.Step("checking the cluster")
-	ch := check.Checker{Client: c, Server: check.AskServer(config, o.Factory.Clock()), Namespace: ns, Self: o.Factory.Program(), Render: o.Render}
+	ch := check.Checker{
+		Client:    c,
+		Server:    check.AskServer(config, o.Factory.Clock()),
+		Namespace: ns,
+		Self:      o.Factory.Program(),
+		Render:    o.Render,
+	}
 	return o.judge(ch.Pre(ctx), report)
 }
 

@@ -44,7 +44,10 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 }
 
 func namespace(name string) *corev1.Namespace {
-	return &corev1.Namespace{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: metav1.ObjectMeta{Name: name}}
+	return &corev1.Namespace{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+	}
 }
 
 func cluster(t *testing.T) *clitest.API {
@@ -88,7 +91,10 @@ func TestInstall_TheSecondRunChangesNothingAndSaysSo(t *testing.T) {
 		t.Error("the record is not what was applied")
 	}
 	r = call(t, a)
-	if r.err != nil || strings.Contains(r.out, "created") || strings.Contains(r.out, "configured") || !strings.Contains(r.errOut, "unchanged") {
+	if r.err != nil ||
+		strings.Contains(r.out, "created") ||
+		strings.Contains(r.out, "configured") ||
+		!strings.Contains(r.errOut, "unchanged") {
 		t.Errorf("%v\n%s%s", r.err, r.out, r.errOut)
 	}
 }
@@ -108,17 +114,26 @@ func TestInstall_ServerDryRunWritesNothing(t *testing.T) {
 func TestInstall_OptionsReachTheManifests(t *testing.T) {
 	t.Parallel()
 	patch := filepath.Join(t.TempDir(), "patch.yaml")
-	if err := os.WriteFile(patch, []byte("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: kubectl-mssql-controller, annotations: {team: data}}\n"), 0o600); err != nil {
+	if err := os.WriteFile(
+		patch,
+		[]byte("apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: kubectl-mssql-controller, annotations: "+
+			"{team: data}}\n"),
+		0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
-	r := call(t, nil, "--dry-run=client", "-n", "ops", "--registry", "mirror.example.com", "--image-pull-secret", "mirror", "--replicas", "1",
-		"--watch-namespaces", "b,a", "--node-selector", "pool=infra", "--tolerations", "dedicated=infra:NoSchedule", "--log-level", "debug", "--network-policy", "--monitoring", "--patch", patch)
+	r := call(t, nil, "--dry-run=client", "-n", "ops", "--registry", "mirror.example.com", "--image-pull-secret",
+		"mirror", "--replicas", "1",
+		"--watch-namespaces", "b,a", "--node-selector", "pool=infra", "--tolerations", "dedicated=infra:NoSchedule",
+		"--log-level", "debug", "--network-policy", "--monitoring", "--patch", patch)
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
 	for _, want := range []string{
-		"image: mirror.example.com/kubectl-mssql:", "- name: mirror", "replicas: 1", "--watch-namespaces=a,b", "pool: infra", "value: infra",
-		"--log-level=debug", "kind: NetworkPolicy", "kind: PodMonitor", "kind: PrometheusRule", "team: data", "namespace: ops", "name: kubectl-mssql-controller-ops",
+		"image: mirror.example.com/kubectl-mssql:", "- name: mirror", "replicas: 1", "--watch-namespaces=a,b",
+		"pool: infra", "value: infra",
+		"--log-level=debug", "kind: NetworkPolicy", "kind: PodMonitor", "kind: PrometheusRule", "team: data",
+		"namespace: ops", "name: kubectl-mssql-controller-ops",
 	} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("%q is not in the manifests", want)
@@ -168,21 +183,96 @@ func TestInstall_RefusalsComeBeforeAnyWrite(t *testing.T) {
 		code    exit.Code
 		want    string
 	}{
-		"Argo CD manages it":                 {prepare: installed(argo, manifests.DefaultNamespace), args: nil, code: exit.Refused, want: "Argo CD (Application sql)"},
-		"another operator watches all":       {prepare: installed(nil, "other"), args: nil, code: exit.Refused, want: "other"},
-		"a newer one is installed":           {prepare: installed(newer, manifests.DefaultNamespace), args: nil, code: exit.Refused, want: "cannot downgrade"},
-		"a newer one, and --force-conflicts": {prepare: installed(newer, manifests.DefaultNamespace), args: []string{"--force-conflicts"}, code: exit.Refused, want: "cannot downgrade"},
-		"a newer one shares the CRDs":        {prepare: installed(newer, "other"), args: nil, code: exit.Refused, want: "would drop fields that the operator in namespace other, version 9.0.0"},
-		"a right is missing":                 {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "clusterroles") }, args: nil, code: exit.Forbidden, want: "create clusterroles"},
-		"a watched namespace is not there":   {prepare: nil, args: []string{"--watch-namespaces", "nowhere"}, code: exit.Refused, want: "nowhere"},
-		"an unknown dry run":                 {prepare: nil, args: []string{"--dry-run=maybe"}, code: exit.Usage, want: "--dry-run must be"},
-		"no controller":                      {prepare: nil, args: []string{"--replicas", "0"}, code: exit.Usage, want: "--replicas must be 1 to 9, got 0"},
-		"a toleration that is none":          {prepare: nil, args: []string{"--tolerations", "a:Never"}, code: exit.Usage, want: "toleration"},
-		"a patch that meets nothing":         {prepare: nil, args: []string{"--patch", "install.go"}, code: exit.Usage, want: "patch"},
-		"a namespace that is none":           {prepare: nil, args: []string{"-n", "No_Namespace"}, code: exit.Usage, want: "not a valid namespace"},
-		"a record of a dry run":              {prepare: nil, args: []string{"--record", "x", "--dry-run=server"}, code: exit.Usage, want: "--record"},
-		"-o without a dry run":               {prepare: nil, args: []string{"-o", "yaml"}, code: exit.Usage, want: "--dry-run=client"},
-		"a scheme in the registry":           {prepare: nil, args: []string{"--registry", "https://x"}, code: exit.Usage, want: "registry"},
+		"Argo CD manages it": {
+			prepare: installed(argo, manifests.DefaultNamespace),
+			args:    nil,
+			code:    exit.Refused,
+			want:    "Argo CD (Application sql)",
+		},
+		"another operator watches all": {
+			prepare: installed(nil, "other"),
+			args:    nil,
+			code:    exit.Refused,
+			want:    "other",
+		},
+		"a newer one is installed": {
+			prepare: installed(newer, manifests.DefaultNamespace),
+			args:    nil,
+			code:    exit.Refused,
+			want:    "cannot downgrade",
+		},
+		"a newer one, and --force-conflicts": {
+			prepare: installed(newer, manifests.DefaultNamespace),
+			args:    []string{"--force-conflicts"},
+			code:    exit.Refused,
+			want:    "cannot downgrade",
+		},
+		"a newer one shares the CRDs": {
+			prepare: installed(newer, "other"),
+			args:    nil,
+			code:    exit.Refused,
+			want:    "would drop fields that the operator in namespace other, version 9.0.0",
+		},
+		"a right is missing": {
+			prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "clusterroles") },
+			args:    nil,
+			code:    exit.Forbidden,
+			want:    "create clusterroles",
+		},
+		"a watched namespace is not there": {
+			prepare: nil,
+			args:    []string{"--watch-namespaces", "nowhere"},
+			code:    exit.Refused,
+			want:    "nowhere",
+		},
+		"an unknown dry run": {
+			prepare: nil,
+			args:    []string{"--dry-run=maybe"},
+			code:    exit.Usage,
+			want:    "--dry-run must be",
+		},
+		"no controller": {
+			prepare: nil,
+			args:    []string{"--replicas", "0"},
+			code:    exit.Usage,
+			want:    "--replicas must be 1 to 9, got 0",
+		},
+		"a toleration that is none": {
+			prepare: nil,
+			args:    []string{"--tolerations", "a:Never"},
+			code:    exit.Usage,
+			want:    "toleration",
+		},
+		"a patch that meets nothing": {
+			prepare: nil,
+			args:    []string{"--patch", "install.go"},
+			code:    exit.Usage,
+			want:    "patch",
+		},
+		"a namespace that is none": {
+			prepare: nil,
+			args:    []string{"-n", "No_Namespace"},
+			code:    exit.Usage,
+			want:    "not a valid namespace",
+		},
+		"a record of a dry run": {
+			prepare: nil,
+			args:    []string{"--record", "x", "--dry-run=server"},
+			code:    exit.Usage,
+			want:    "--record",
+		},
+		"-o without a dry run": {
+			prepare: nil,
+			args:    []string{"-o", "yaml"},
+			code:    exit.Usage,
+			want:    "--dry-run=client",
+		},
+		"a scheme in the registry": {
+			prepare: nil,
+			args:    []string{"--registry", "https://x"},
+			code:    exit.Usage,
+			want:    "registry",
+		},
 	} {
 		a := cluster(t)
 		if tc.prepare != nil {
@@ -207,21 +297,38 @@ func TestInstall_TimeOutSaysWhatThePodsWaitFor(t *testing.T) {
 		}
 	})
 	pod := &corev1.Pod{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "c-1", Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}},
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "no such host"}}}}},
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: manifests.DefaultNamespace,
+			Name:      "c-1",
+			Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+		},
+		Status: corev1.PodStatus{
+			ContainerStatuses: []corev1.ContainerStatus{{
+				State: corev1.ContainerState{
+					Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "no such host"},
+				},
+			}},
+		},
 	}
 	event := &corev1.Event{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "e"}, Type: corev1.EventTypeWarning, Reason: "Failed",
-		InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "c-1"}, Message: "Error: ErrImagePull",
+		TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
+		ObjectMeta:     metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "e"},
+		Type:           corev1.EventTypeWarning,
+		Reason:         "Failed",
+		InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "c-1"},
+		Message:        "Error: ErrImagePull",
 	}
 	a.Add(t, pod, event)
 	r := call(t, a, "--timeout", "600ms")
 	if r.code != exit.Timeout {
 		t.Fatalf("exit code %d, %v", r.code, r.err)
 	}
-	for _, want := range []string{"c-1: ErrImagePull: no such host", "last event: Failed on Pod c-1: Error: ErrImagePull", "0 of 2 controllers ready, 0 updated"} {
+	for _, want := range []string{
+		"c-1: ErrImagePull: no such host",
+		"last event: Failed on Pod c-1: Error: ErrImagePull",
+		"0 of 2 controllers ready, 0 updated",
+	} {
 		if !strings.Contains(r.err.Error(), want) {
 			t.Errorf("%q is not in %q", want, r.err)
 		}

@@ -30,7 +30,11 @@ func (o *addOptions) Run(ctx context.Context) error {
 	if len(o.roles) > 0 && len(o.databases) == 0 {
 		return exit.Errorf(exit.Usage, "add --database DATABASE", "--role needs --database: roles belong to databases")
 	}
-	return declared.Add[*v1alpha1.SQLServerLogin]{Object: o.object, Plan: o.plan, Follow: o.follow}.Run(ctx, &o.Call, o.login)
+	return declared.Add[*v1alpha1.SQLServerLogin]{
+		Object: o.object,
+		Plan:   o.plan,
+		Follow: o.follow,
+	}.Run(ctx, &o.Call, o.login)
 }
 
 // object finds the login's object, nil when there is none, and says how it must be.
@@ -49,13 +53,18 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 		}
 		want = &v1alpha1.SQLServerLogin{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
-			Spec:       v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own, Rights: v1alpha1.RightsExact},
+			Spec: v1alpha1.SQLServerLoginSpec{
+				ServerRef: v1alpha1.ServerReference{Name: o.Name},
+				Name:      own,
+				Rights:    v1alpha1.RightsExact,
+			},
 		}
 		if strings.Contains(o.login, `\`) {
 			want.Spec.Type = v1alpha1.LoginWindows
 		} else if user, realm, has := strings.Cut(o.login, "@"); has {
 			domain, _, _ := strings.Cut(strings.ToUpper(realm), ".")
-			fmt.Fprintf(o.Streams.ErrOut, "%s %s becomes a SQL login with a password; for a Windows account, write DOMAIN\\name, such as %s\n",
+			fmt.Fprintf(o.Streams.ErrOut,
+				"%s %s becomes a SQL login with a password; for a Windows account, write DOMAIN\\name, such as %s\n",
 				o.Streams.Mark(iostreams.MarkWarn), o.login, advice.Quote(domain+`\`+user))
 		}
 	}
@@ -122,10 +131,12 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.S
 			for _, difference := range now.Status.Differences {
 				t.Warn("%s", difference)
 			}
-			t.Done("applications connect with Secret %s, mounted at %s", now.ConnectionSecretName(), connection.Bindings+now.ConnectionSecretName())
+			t.Done("applications connect with Secret %s, mounted at %s",
+				now.ConnectionSecretName(), connection.Bindings+now.ConnectionSecretName())
 			return true, nil
 		case declared.LoginStuck(ready) != "":
-			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s", o.login, ready.Message)
+			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s",
+				o.login, ready.Message)
 		default:
 			t.Step("%s", ready.Message)
 		}

@@ -17,7 +17,8 @@ import (
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return declared.New("login", "List the logins of applications, add one, or import some", list.Command(f, s), newAdd(f, s), newImport(f, s))
+	return declared.New("login", "List the logins of applications, add one, or import some",
+		list.Command(f, s), newAdd(f, s), newImport(f, s))
 }
 
 func newAdd(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
@@ -44,8 +45,10 @@ A new object has rights: Exact, so that the operator revokes a role that you lat
 		},
 	}
 	cmd.Flags().StringArrayVar(&o.databases, "database", nil, "Database that the login may use; repeat it for more")
-	cmd.Flags().StringArrayVar(&o.roles, "role", nil, "Role in each of these databases, such as db_datareader; repeat it for more")
-	complete.Flag(cmd, "role", "db_datareader", "db_datawriter", "db_ddladmin", "db_owner", "db_accessadmin", "db_securityadmin",
+	cmd.Flags().StringArrayVar(&o.roles, "role", nil,
+		"Role in each of these databases, such as db_datareader; repeat it for more")
+	complete.Flag(cmd, "role", "db_datareader", "db_datawriter", "db_ddladmin", "db_owner", "db_accessadmin",
+		"db_securityadmin",
 		"db_backupoperator", "db_denydatareader", "db_denydatawriter")
 	o.AddTo(cmd, 5*time.Minute)
 	return cmd

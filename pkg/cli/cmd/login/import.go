@@ -65,7 +65,8 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 	o.source.addTo(fl)
 	fl.StringVar(&o.target.login, "target-login", "sa", "Login on the target; a member of sysadmin")
 	fl.BoolVar(&o.all, "all", false, "Import all SQL logins but sa")
-	fl.BoolVar(&o.overwrite, "overwrite", false, "Give logins that were imported before the source's password and settings again")
+	fl.BoolVar(&o.overwrite, "overwrite", false,
+		"Give logins that were imported before the source's password and settings again")
 	o.AddTo(cmd, time.Minute)
 	return cmd
 }
@@ -113,19 +114,29 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 const mostShown = 5
 
 func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
-	p := &change.Plan{Title: fmt.Sprintf("Import %s from %s to %s/%s", humanize.Count(len(steps), "login"), o.source.from, o.Namespace, o.Name), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Import %s from %s to %s/%s",
+			humanize.Count(len(steps), "login"), o.source.from, o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
 	var refused []string
 	for i, s := range steps {
 		if s.Action == loginimport.Refuse {
 			refused = append(refused, s.Name+" "+s.Notes[0])
 		}
-		p.DetailIf(i >= mostShown && s.Action != loginimport.Change && len(s.Notes) == 0, string(s.Action), "%s", strings.Join(append([]string{s.Name}, s.Notes...), "; it "))
+		p.DetailIf(
+			i >= mostShown && s.Action != loginimport.Change && len(s.Notes) == 0,
+			string(s.Action),
+			"%s",
+			strings.Join(append([]string{s.Name}, s.Notes...), "; it "),
+		)
 		if s.Action != loginimport.Keep {
 			p.Raise(change.Outage) // it lets people in, or changes the password of a login in use
 		}
 	}
 	if len(refused) > 0 {
-		return nil, exit.Errorf(exit.Refused, "name only the other logins; nothing was changed", "cannot import the logins:\n%s", strings.Join(refused, "\n"))
+		return nil, exit.Errorf(exit.Refused, "name only the other logins; nothing was changed",
+			"cannot import the logins:\n%s", strings.Join(refused, "\n"))
 	}
 	p.Add("source", "is only read")
 	p.Add("undo", "DROP LOGIN on the primary removes a new login; a replaced password cannot be brought back")
@@ -145,7 +156,8 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 			err := c.Exec(ctx, s.Statement().Text())
 			cancel()
 			if err != nil {
-				return exit.Errorf(exit.Unexpected, "the command can be repeated", "cannot import login %s after %d others: %s", s.Name, changed, withoutText(err))
+				return exit.Errorf(exit.Unexpected, "the command can be repeated",
+					"cannot import login %s after %d others: %s", s.Name, changed, withoutText(err))
 			}
 			changed++
 		}
@@ -158,7 +170,8 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 	if err != nil {
 		return err
 	}
-	r.Result, r.Message = change.ResultDone, fmt.Sprintf("logins imported: %d, there before: %d; %s", changed, len(steps)-changed, where)
+	r.Result, r.Message = change.ResultDone, fmt.Sprintf("logins imported: %d, there before: %d; %s",
+		changed, len(steps)-changed, where)
 	if changed == 0 {
 		r.Result = change.ResultAlreadySo
 	}
@@ -199,7 +212,8 @@ func (o *importOptions) spread(ctx context.Context, t *change.Trail, steps []log
 		select {
 		case <-ticker.C():
 		case <-ctx.Done():
-			return "", exit.Errorf(exit.Timeout, o.Command("status", o.Name), "the logins are on %s, and were not seen on %s yet; a replica copies them when it responds",
+			return "", exit.Errorf(exit.Timeout, o.Command("status", o.Name),
+				"the logins are on %s, and were not seen on %s yet; a replica copies them when it responds",
 				o.target.primary, strings.Join(lacking, " and "))
 		}
 	}

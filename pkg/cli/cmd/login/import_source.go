@@ -39,11 +39,15 @@ func (s *source) addTo(fl *pflag.FlagSet) {
 	fl.StringVar(&s.from, "from", "", "Server that has the logins, as HOST or HOST,PORT")
 	fl.StringVar(&s.login, "login", "sa", "Login on the source; it needs CONTROL SERVER to read password hashes")
 	fl.StringVar(&s.passwordFile, "password-file", "", "File with the password of --login")
-	fl.StringVar(&s.caFile, "source-ca-file", "", "PEM file with the authority of the source's certificate; this machine's authorities by default")
-	fl.StringVar(&s.certificateName, "source-certificate-name", "", "Name in the source's certificate, if it is not that of --from")
+	fl.StringVar(&s.caFile, "source-ca-file", "",
+		"PEM file with the authority of the source's certificate; this machine's authorities by default")
+	fl.StringVar(&s.certificateName, "source-certificate-name", "",
+		"Name in the source's certificate, if it is not that of --from")
 	arguments.Once(fl, "from", "password-file", "source-ca-file")
-	fl.BoolVar(&s.trust, "trust-source-certificate", false, "Accept any certificate of the source; an attacker on the network can then read its password and the hashes")
-	fl.BoolVar(&s.oldTLS, "allow-old-tls", false, "Allow TLS 1.0 and its ciphers, for a source of 2014 or older that lacks updates")
+	fl.BoolVar(&s.trust, "trust-source-certificate", false,
+		"Accept any certificate of the source; an attacker on the network can then read its password and the hashes")
+	fl.BoolVar(&s.oldTLS, "allow-old-tls", false,
+		"Allow TLS 1.0 and its ciphers, for a source of 2014 or older that lacks updates")
 }
 
 // check refuses the flags before anything is asked.
@@ -55,23 +59,31 @@ func (s *source) check() error {
 	}
 	host, instance, named := strings.Cut(strings.Trim(host, " []"), `\`)
 	if named && port == "" {
-		return exit.Errorf(exit.Usage, "SQL Server Configuration Manager shows it under TCP/IP", "--from needs the port of the instance %s, as HOST,PORT", instance)
+		return exit.Errorf(exit.Usage, "SQL Server Configuration Manager shows it under TCP/IP",
+			"--from needs the port of the instance %s, as HOST,PORT", instance)
 	}
 	port = cmp.Or(strings.TrimSpace(port), "1433")
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil || host == "" {
 		return exit.Errorf(exit.Usage, "", "--from must be HOST or HOST,PORT, got %q", s.from)
 	}
 	if s.trust && (s.caFile != "" || s.certificateName != "") {
-		return exit.Errorf(exit.Usage, "", "--trust-source-certificate cannot be combined with --source-ca-file or --source-certificate-name")
+		return exit.Errorf(exit.Usage, "",
+			"--trust-source-certificate cannot be combined with --source-ca-file or --source-certificate-name")
 	}
 	s.address = net.JoinHostPort(host, port)
-	s.tls = &tls.Config{ServerName: cmp.Or(s.certificateName, host), InsecureSkipVerify: s.trust, MinVersion: tls.VersionTLS12} //nolint:gosec // only on request
+	s.tls = &tls.Config{
+		ServerName:         cmp.Or(s.certificateName, host),
+		InsecureSkipVerify: s.trust,
+		MinVersion:         tls.VersionTLS12,
+	} //nolint:gosec // only on request
 	if s.oldTLS {
 		s.tls.MinVersion = tls.VersionTLS10
 		for _, suite := range tls.CipherSuites() {
 			s.tls.CipherSuites = append(s.tls.CipherSuites, suite.ID)
 		}
-		s.tls.CipherSuites = append(s.tls.CipherSuites, tls.TLS_RSA_WITH_AES_256_CBC_SHA, tls.TLS_RSA_WITH_AES_128_CBC_SHA)
+		s.tls.CipherSuites = append(
+			s.tls.CipherSuites, tls.TLS_RSA_WITH_AES_256_CBC_SHA, tls.TLS_RSA_WITH_AES_128_CBC_SHA,
+		)
 	}
 	if s.caFile == "" {
 		return nil
@@ -149,7 +161,8 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 			code = exit.NotFound
 			hint = "check the host and the port in --from, and that this machine can reach them"
 		}
-		return loginimport.Server{}, exit.With(code, hint, fmt.Errorf("cannot log in to %s as %s: %w", s.from, s.login, err))
+		return loginimport.Server{}, exit.With(code, hint,
+			fmt.Errorf("cannot log in to %s as %s: %w", s.from, s.login, err))
 	}
 	defer func() { _ = c.Close() }()
 	server, err := loginimport.Read(ctx, c)
@@ -163,7 +176,8 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 func tlsHint(err error) string {
 	switch text := err.Error(); {
 	case strings.Contains(text, "certificate"):
-		return "name the authority of its certificate with --source-ca-file; for a self-signed one on a network that you trust, use --trust-source-certificate"
+		return "name the authority of its certificate with --source-ca-file; for a self-signed one on a network that " +
+			"you trust, use --trust-source-certificate"
 	case strings.Contains(text, "TLS"):
 		return "a server of 2014 or older without updates needs --allow-old-tls"
 	}

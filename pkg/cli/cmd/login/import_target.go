@@ -79,14 +79,17 @@ func (t *target) secondaries() (names []string, where string) {
 		return nil, "they are on " + t.primary + " only, because spec.serverObjects.logins is Report"
 	}
 	for i, r := range t.Group.Replicas() {
-		if name := t.Group.ReplicaNames()[i]; name != t.primary && !t.Group.Leaves(i) && r.AvailabilityMode != v1alpha1.ConfigurationOnly {
+		if name := t.Group.ReplicaNames()[i]; name != t.primary &&
+			!t.Group.Leaves(i) &&
+			r.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			names = append(names, name)
 		}
 	}
 	return names, "they are on every replica"
 }
 
-// with opens a session with a replica. The API server and the kubelet authenticate the tunnel, so the certificate adds nothing.
+// with opens a session with a replica. The API server and the kubelet authenticate the tunnel, so the
+// certificate adds nothing.
 func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) error) error {
 	config, err := t.Factory.RESTConfig()
 	if err != nil {
@@ -105,12 +108,16 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 	}
 	c, err := (&mssql.Dialer{AppName: appName}).Dial(ctx, tunnel.Addr(), login)
 	if err != nil {
-		return exit.With(exit.Of(err), "--target-login names another login", fmt.Errorf("cannot log in to %s as %s: %w", replica, t.login, err))
+		return exit.With(exit.Of(err), "--target-login names another login",
+			fmt.Errorf("cannot log in to %s as %s: %w", replica, t.login, err))
 	}
 	defer func() { _ = c.Close() }()
 	if t.contained != "" {
-		if row, err := mssql.FirstRow(c.Query(ctx, tsql.Inside())); err != nil || row == nil || !row.Bool(tsql.InsideColumn) {
-			return cmp.Or(err, exit.Errorf(exit.Refused, t.Command("status", t.Name), "the session on %s is not inside the contained group", replica))
+		if row, err := mssql.FirstRow(c.Query(ctx, tsql.Inside())); err != nil ||
+			row == nil ||
+			!row.Bool(tsql.InsideColumn) {
+			return cmp.Or(err, exit.Errorf(exit.Refused, t.Command("status", t.Name),
+				"the session on %s is not inside the contained group", replica))
 		}
 	}
 	return do(c)

@@ -22,13 +22,21 @@ func TestImport_ThePlanIsShortAndHidesNoChangedLogin(t *testing.T) {
 	steps[20].Action, steps[30].Notes = loginimport.Change, []string{"is disabled on the source"}
 	s, _, out, _ := iostreams.Test()
 	s.Width = 120
-	o := &importOptions{Call: change.Call{Factory: factory.New(genericclioptions.NewConfigFlags(false), "m"), Streams: s}}
+	o := &importOptions{
+		Call: change.Call{Factory: factory.New(genericclioptions.NewConfigFlags(false), "m"), Streams: s},
+	}
 	p, err := o.plan(steps)
 	if err != nil {
 		t.Fatal(err)
 	}
 	o.WritePlan(out, p)
-	for _, want := range []string{"Import 40 logins", "-v shows 33 more rows", "change   app20", "app30; it is disabled", "cannot be brought back"} {
+	for _, want := range []string{
+		"Import 40 logins",
+		"-v shows 33 more rows",
+		"change   app20",
+		"app30; it is disabled",
+		"cannot be brought back",
+	} {
 		if !strings.Contains(out.String(), want) || iostreams.Rows(out.String(), s.Width) > 10 {
 			t.Errorf("want %q in at most ten lines:\n%s", want, out)
 		}

@@ -29,7 +29,9 @@ type Item struct {
 }
 
 var list = declared.List[Item]{
-	What: "login", Kind: "LoginList", Short: "List the declared logins of a group or instance, with their databases and connection Secrets",
+	What:   "login",
+	Kind:   "LoginList",
+	Short:  "List the declared logins of a group or instance, with their databases and connection Secrets",
 	Header: []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
 	Row:    func(x Item) []string { return []string{x.Name, x.access(), x.Secret, x.Reason} },
 	None:   "has no declared logins. Logins that were created with T-SQL are not listed.",
@@ -44,7 +46,12 @@ var list = declared.List[Item]{
 }
 
 func item(l *v1alpha1.SQLServerLogin) Item {
-	x := Item{Name: l.LoginName(), DeclaredBy: l.Name, Databases: l.Spec.Databases, Rights: cmp.Or(l.Spec.Rights, v1alpha1.RightsAdditive)}
+	x := Item{
+		Name:       l.LoginName(),
+		DeclaredBy: l.Name,
+		Databases:  l.Spec.Databases,
+		Rights:     cmp.Or(l.Spec.Rights, v1alpha1.RightsAdditive),
+	}
 	if x.Databases == nil {
 		x.Databases = []v1alpha1.LoginDatabase{}
 	}

@@ -35,7 +35,10 @@ func sales() *v1alpha1.SQLServerAvailabilityGroup {
 // web may read orders.
 func web() *v1alpha1.SQLServerLogin {
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web", Generation: 1}}
-	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "sales"}, Databases: []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
+	l.Spec = v1alpha1.SQLServerLoginSpec{
+		ServerRef: v1alpha1.ServerReference{Name: "sales"},
+		Databases: []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+	}
 	return l
 }
 
@@ -46,12 +49,20 @@ func operator(a *clitest.API, reason, message string) {
 			return
 		}
 		ready := map[string]any{
-			"type": "Ready", "status": "True", "reason": "AsExpected", "message": message, "observedGeneration": max(1, u.GetGeneration()), "lastTransitionTime": "2026-01-01T00:00:00Z",
+			"type":               "Ready",
+			"status":             "True",
+			"reason":             "AsExpected",
+			"message":            message,
+			"observedGeneration": max(1, u.GetGeneration()),
+			"lastTransitionTime": "2026-01-01T00:00:00Z",
 		}
 		if reason != "" {
 			ready["status"], ready["reason"] = "False", reason
 		}
-		u.Object["status"] = map[string]any{"conditions": []any{ready}, "binding": map[string]any{"name": u.GetName() + "-connection"}}
+		u.Object["status"] = map[string]any{
+			"conditions": []any{ready},
+			"binding":    map[string]any{"name": u.GetName() + "-connection"},
+		}
 	})
 }
 
@@ -67,25 +78,58 @@ func TestAdd(t *testing.T) {
 		databases       string
 	}{
 		"a new one": {
-			args: "login add sales Web_App --database orders --database crm --role db_datareader --role db_datawriter", message: "it can be used",
-			says: "applications connect with Secret web-app-connection, mounted at /bindings/web-app-connection", object: "web-app", databases: "orders db_datareader db_datawriter, crm db_datareader db_datawriter",
+			args: "login add sales Web_App --database orders --database crm --role db_datareader " +
+				"--role db_datawriter",
+			message:   "it can be used",
+			says:      "applications connect with Secret web-app-connection, mounted at /bindings/web-app-connection",
+			object:    "web-app",
+			databases: "orders db_datareader db_datawriter, crm db_datareader db_datawriter",
 		},
 		"more for one that is there": {
-			args: "login add sales web --database orders --role db_datawriter --database crm", there: true, message: "it can be used",
-			says: "it can be used", object: "web", databases: "orders db_datareader db_datawriter, crm db_datawriter",
+			args:      "login add sales web --database orders --role db_datawriter --database crm",
+			there:     true,
+			message:   "it can be used",
+			says:      "it can be used",
+			object:    "web",
+			databases: "orders db_datareader db_datawriter, crm db_datawriter",
 		},
-		"one that is there as it should be": {args: "login add sales web", there: true, message: "it can be used", says: "it can be used", object: "web", databases: "orders db_datareader"},
+		"one that is there as it should be": {
+			args:      "login add sales web",
+			there:     true,
+			message:   "it can be used",
+			says:      "it can be used",
+			object:    "web",
+			databases: "orders db_datareader",
+		},
 		"one that needs a person": {
-			args: "login add sales web", reason: "PasswordDiffers", message: "login web exists with another password", code: exit.Refused,
-			says: "login web is not ready: login web exists with another password", object: "web",
+			args:    "login add sales web",
+			reason:  "PasswordDiffers",
+			message: "login web exists with another password",
+			code:    exit.Refused,
+			says:    "login web is not ready: login web exists with another password",
+			object:  "web",
 		},
 		"one that waits for its database": {
-			args: "login add sales web --database orders --timeout 1s", reason: "WaitingForDatabase", message: "waiting for database orders", code: exit.Timeout,
-			says: "last step: waiting for database orders", object: "web", databases: "orders",
+			args:      "login add sales web --database orders --timeout 1s",
+			reason:    "WaitingForDatabase",
+			message:   "waiting for database orders",
+			code:      exit.Timeout,
+			says:      "last step: waiting for database orders",
+			object:    "web",
+			databases: "orders",
 		},
-		"a role without a database": {args: "login add sales web --role db_owner", code: exit.Usage, says: "--role needs --database"},
-		"a trial":                   {args: "login add sales web --database orders --dry-run", says: ""},
-		"an older operator":         {args: "login add sales web", code: exit.Refused, says: "does not know logins", message: "older"},
+		"a role without a database": {
+			args: "login add sales web --role db_owner",
+			code: exit.Usage,
+			says: "--role needs --database",
+		},
+		"a trial": {args: "login add sales web --database orders --dry-run", says: ""},
+		"an older operator": {
+			args:    "login add sales web",
+			code:    exit.Refused,
+			says:    "does not know logins",
+			message: "older",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -130,7 +174,8 @@ func TestAdd_PrintsTheObjectForGit(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales())
-	code, out, errOut := run(t, a, strings.Fields("login add sales web --database orders --role db_owner --dry-run=client -o yaml")...)
+	code, out, errOut := run(t, a,
+		strings.Fields("login add sales web --database orders --role db_owner --dry-run=client -o yaml")...)
 	want := `apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerLogin
 metadata:
@@ -157,11 +202,21 @@ func TestList(t *testing.T) {
 	ready := web()
 	other := web()
 	ready.Status.Binding = &v1alpha1.LoginBinding{Name: "web-connection"}
-	ready.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
+	ready.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionReady,
+		Status:             "True",
+		Reason:             "AsExpected",
+		ObservedGeneration: 1,
+	}}
 	other.Name = "app"
 	other.Spec.Name = "App"
 	other.Spec.Databases = nil
-	other.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "False", Reason: v1alpha1.ReasonConflict, ObservedGeneration: 1}}
+	other.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionReady,
+		Status:             "False",
+		Reason:             v1alpha1.ReasonConflict,
+		ObservedGeneration: 1,
+	}}
 	elsewhere := web()
 	elsewhere.Name = "far"
 	elsewhere.Spec.ServerRef.Name = "other"
@@ -171,7 +226,11 @@ func TestList(t *testing.T) {
 	for l := range strings.Lines(out) {
 		got = append(got, strings.Join(strings.Fields(l), " "))
 	}
-	want := []string{"LOGIN DATABASES SECRET REASON", "App - - Conflict", "web declared: orders (db_datareader) web-connection -"}
+	want := []string{
+		"LOGIN DATABASES SECRET REASON",
+		"App - - Conflict",
+		"web declared: orders (db_datareader) web-connection -",
+	}
 	if code != exit.OK || !slices.Equal(got, want) {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
 	}
@@ -185,14 +244,48 @@ func TestRotatePassword(t *testing.T) {
 		code         exit.Code
 		says         string
 	}{
-		"not asked":               {args: "rotate password sales web", code: exit.NotConfirmed, says: "the application reads Secret web-connection again"},
-		"done":                    {args: "rotate password sales web --yes", result: v1alpha1.RequestDone, sent: true, says: "login web has a new password, and Secret web-connection too"},
-		"failed":                  {args: "rotate password sales web --yes", result: v1alpha1.RequestFailed, sent: true, code: exit.Refused, says: "cannot change the password of login web: because"},
-		"accepted, not waited":    {args: "rotate password sales web --yes --wait=false", result: v1alpha1.RequestRunning, sent: true, says: "accepted"},
-		"without an operator":     {args: "rotate password sales web --yes --timeout 1s", sent: true, code: exit.Timeout, says: "waiting for the operator to accept the request"},
-		"a Secret of the user's":  {args: "rotate password sales web --yes", own: true, code: exit.Refused, says: "write the new password into the key pw of Secret mine"},
-		"a login that is not one": {args: "rotate password sales nobody --yes", code: exit.NotFound, says: "sales has no declared login nobody"},
-		"a trial":                 {args: "rotate password sales web --dry-run", says: ""},
+		"not asked": {
+			args: "rotate password sales web",
+			code: exit.NotConfirmed,
+			says: "the application reads Secret web-connection again",
+		},
+		"done": {
+			args:   "rotate password sales web --yes",
+			result: v1alpha1.RequestDone,
+			sent:   true,
+			says:   "login web has a new password, and Secret web-connection too",
+		},
+		"failed": {
+			args:   "rotate password sales web --yes",
+			result: v1alpha1.RequestFailed,
+			sent:   true,
+			code:   exit.Refused,
+			says:   "cannot change the password of login web: because",
+		},
+		"accepted, not waited": {
+			args:   "rotate password sales web --yes --wait=false",
+			result: v1alpha1.RequestRunning,
+			sent:   true,
+			says:   "accepted",
+		},
+		"without an operator": {
+			args: "rotate password sales web --yes --timeout 1s",
+			sent: true,
+			code: exit.Timeout,
+			says: "waiting for the operator to accept the request",
+		},
+		"a Secret of the user's": {
+			args: "rotate password sales web --yes",
+			own:  true,
+			code: exit.Refused,
+			says: "write the new password into the key pw of Secret mine",
+		},
+		"a login that is not one": {
+			args: "rotate password sales nobody --yes",
+			code: exit.NotFound,
+			says: "sales has no declared login nobody",
+		},
+		"a trial": {args: "rotate password sales web --dry-run", says: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -203,15 +296,22 @@ func TestRotatePassword(t *testing.T) {
 			}
 			a.Add(t, sales(), l)
 			a.React(func(_ string, u *unstructured.Unstructured) {
-				if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil && q.Kind == v1alpha1.RequestRotate && c.result != "" {
-					u.Object["status"] = map[string]any{"lastRequest": map[string]any{"id": q.ID, "result": c.result, "message": "because"}}
+				if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil &&
+					q != nil &&
+					q.Kind == v1alpha1.RequestRotate &&
+					c.result != "" {
+					u.Object["status"] = map[string]any{
+						"lastRequest": map[string]any{"id": q.ID, "result": c.result, "message": "because"},
+					}
 				}
 			})
 			code, out, errOut := run(t, a, strings.Fields(c.args)...)
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(errOut), " "), c.says) {
 				t.Errorf("exit %d, want %d and %q\n%s%s", code, c.code, c.says, out, errOut)
 			}
-			if sent := a.Get("sqlserverlogins", "prod", "web").GetAnnotations()[v1alpha1.AnnotationRequest] != ""; sent != c.sent {
+			if sent := a.Get(
+				"sqlserverlogins", "prod", "web",
+			).GetAnnotations()[v1alpha1.AnnotationRequest] != ""; sent != c.sent {
 				t.Errorf("the request was sent: %v", sent)
 			}
 		})
@@ -238,17 +338,21 @@ func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 		add := []string{"login", "add", "sales", name, "--database", "orders", "--role", "db_owner"}
 		_, out, _ := run(t, a, append(slices.Clone(add), "--dry-run=client", "-o", "yaml")...)
 		var printed v1alpha1.SQLServerLogin
-		if err := yaml.Unmarshal([]byte(out), &printed); err != nil || printed.LoginName() != name || objects[printed.Name] {
+		if err := yaml.Unmarshal([]byte(out), &printed); err != nil ||
+			printed.LoginName() != name ||
+			objects[printed.Name] {
 			t.Fatalf("%s: %v\n%s", name, err, out)
 		}
 		objects[printed.Name] = true
 		for range 2 {
-			if code, _, errOut := run(t, a, add...); code != exit.OK || !strings.Contains(errOut, "Secret "+printed.Name+"-connection") {
+			if code, _, errOut := run(t, a, add...); code != exit.OK ||
+				!strings.Contains(errOut, "Secret "+printed.Name+"-connection") {
 				t.Errorf("%s: exit %d\n%s", name, code, errOut)
 			}
 		}
 	}
-	if got := a.Writes(); len(got) != 3 || slices.ContainsFunc(got, func(r clitest.Request) bool { return r.Verb != "create" }) {
+	if got := a.Writes(); len(got) != 3 ||
+		slices.ContainsFunc(got, func(r clitest.Request) bool { return r.Verb != "create" }) {
 		t.Errorf("wrote %v", got)
 	}
 }
@@ -257,12 +361,20 @@ func TestList_ShowsTheRealRights(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	l := web()
-	l.Status.Rights = &v1alpha1.LoginRightsStatus{Known: true, Databases: []v1alpha1.DatabaseRoles{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}, {Name: "billing"}}}
+	l.Status.Rights = &v1alpha1.LoginRightsStatus{
+		Known: true,
+		Databases: []v1alpha1.DatabaseRoles{
+			{Name: "orders", Roles: []string{"db_datareader", "db_owner"}},
+			{Name: "billing"},
+		},
+	}
 	a.Add(t, sales(), l)
-	if _, out, _ := run(t, a, "login", "list", "sales"); !strings.Contains(out, " orders (db_datareader, db_owner), billing ") {
+	if _, out, _ := run(t, a, "login", "list", "sales"); !strings.Contains(out,
+		" orders (db_datareader, db_owner), billing ") {
 		t.Errorf("the list is\n%s", out)
 	}
-	if _, out, _ := run(t, a, "login", "list", "sales", "-o", "json"); !strings.Contains(out, `"billing"`) || !strings.Contains(out, `"Additive"`) {
+	if _, out, _ := run(t, a, "login", "list", "sales", "-o", "json"); !strings.Contains(out, `"billing"`) ||
+		!strings.Contains(out, `"Additive"`) {
 		t.Errorf("the list is\n%s", out)
 	}
 }
@@ -271,10 +383,17 @@ func TestAdd_NamesRightsThatAreNotDeclaredAndKeepsTheModeOfAnObject(t *testing.T
 	t.Parallel()
 	a := clitest.Start(t)
 	l := web()
-	l.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
+	l.Status.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionReady,
+		Status:             "True",
+		Reason:             "AsExpected",
+		ObservedGeneration: 1,
+	}}
 	l.Status.Differences = []string{"user web is also in role db_owner of database orders"}
 	a.Add(t, sales(), l)
-	if code, _, errOut := run(t, a, "login", "add", "sales", "web"); code != exit.OK || !strings.Contains(errOut, l.Status.Differences[0]) || len(a.Writes()) > 0 {
+	if code, _, errOut := run(t, a, "login", "add", "sales", "web"); code != exit.OK ||
+		!strings.Contains(errOut, l.Status.Differences[0]) ||
+		len(a.Writes()) > 0 {
 		t.Errorf("exit %d, wrote %v\n%s", code, a.Writes(), errOut)
 	}
 }
@@ -282,14 +401,22 @@ func TestAdd_NamesRightsThatAreNotDeclaredAndKeepsTheModeOfAnObject(t *testing.T
 func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 	t.Parallel()
 	for args, warns := range map[string]bool{
-		"bob@corp": true, "bob@corp.example.com -q": true, "bob@corp --dry-run=client -o yaml": true, "bob": false, `CORP\bob@home`: false, "known@corp": false,
+		"bob@corp":                          true,
+		"bob@corp.example.com -q":           true,
+		"bob@corp --dry-run=client -o yaml": true,
+		"bob":                               false,
+		`CORP\bob@home`:                     false,
+		"known@corp":                        false,
 	} {
 		a := clitest.Start(t)
 		known := web()
 		known.Spec.Name = "known@corp"
 		a.Add(t, sales(), known)
 		code, out, errOut := run(t, a, strings.Fields("login add sales --wait=false "+args)...)
-		if code != exit.OK || strings.Contains(errOut, `SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`) != warns || (strings.Contains(out, "Windows") && warns) {
+		if code != exit.OK ||
+			strings.Contains(errOut,
+				`SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`) != warns ||
+			(strings.Contains(out, "Windows") && warns) {
 			t.Errorf("%s: exit %d\n%s%s", args, code, out, errOut)
 		}
 	}

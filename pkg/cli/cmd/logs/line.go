@@ -155,7 +155,10 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 		return false
 	}
 	return mentions(m, func(s string) bool {
-		if s == name || s == namespace+"/"+name || slices.Contains(replicas, s) || slices.Contains(replicas, strings.TrimPrefix(s, namespace+"/")) {
+		if s == name ||
+			s == namespace+"/"+name ||
+			slices.Contains(replicas, s) ||
+			slices.Contains(replicas, strings.TrimPrefix(s, namespace+"/")) {
 			return true
 		}
 		rest, ok := strings.CutPrefix(s, name+"-")

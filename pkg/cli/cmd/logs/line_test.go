@@ -5,12 +5,28 @@ import "testing"
 func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ raw, level, text string }{
-		"our JSON":                           {raw: `2026-08-22T08:15:17.5Z {"level":"error","ts":"x","msg":"renew failed","replica":"demo-0","attempt":2}` + "\n", level: "error", text: "renew failed attempt=2 replica=demo-0"},
-		"SQL Server text":                    {raw: "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Recovery is complete.\n", level: "", text: "2026-08-22 08:15:17.50 spid9s Recovery is complete."},
-		"JSON of others":                     {raw: `2026-08-22T08:15:17.5Z {"a":1}`, level: "", text: `{"a":1}`},
-		"broken JSON":                        {raw: `2026-08-22T08:15:17.5Z {"msg":`, level: "", text: `{"msg":`},
-		"SQL Server's error is text as well": {raw: "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", level: "", text: "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9."},
-		"no time stamp":                      {raw: "unable to retrieve container logs", level: "", text: "unable to retrieve container logs"},
+		"our JSON": {
+			raw:   `2026-08-22T08:15:17.5Z {"level":"error","ts":"x","msg":"renew failed","replica":"demo-0","attempt":2}` + "\n",
+			level: "error",
+			text:  "renew failed attempt=2 replica=demo-0",
+		},
+		"SQL Server text": {
+			raw:   "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Recovery is complete.\n",
+			level: "",
+			text:  "2026-08-22 08:15:17.50 spid9s Recovery is complete.",
+		},
+		"JSON of others": {raw: `2026-08-22T08:15:17.5Z {"a":1}`, level: "", text: `{"a":1}`},
+		"broken JSON":    {raw: `2026-08-22T08:15:17.5Z {"msg":`, level: "", text: `{"msg":`},
+		"SQL Server's error is text as well": {
+			raw:   "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.",
+			level: "",
+			text:  "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.",
+		},
+		"no time stamp": {
+			raw:   "unable to retrieve container logs",
+			level: "",
+			text:  "unable to retrieve container logs",
+		},
 	} {
 		l := Parse("demo-0", tc.raw)
 		if l.Level != tc.level || l.Text != tc.text {
@@ -21,7 +37,11 @@ func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 
 func TestKeep_ErrorsPassEveryFilter(t *testing.T) {
 	t.Parallel()
-	if !Keep(Line{Level: "error"}, "error") || Keep(Line{Level: "info"}, "error") || Keep(Line{}, "error") || Keep(Line{Level: "debug"}, "info") || !Keep(Line{}, "info") {
+	if !Keep(Line{Level: "error"}, "error") ||
+		Keep(Line{Level: "info"}, "error") ||
+		Keep(Line{}, "error") ||
+		Keep(Line{Level: "debug"}, "info") ||
+		!Keep(Line{}, "info") {
 		t.Error("the filter by level is wrong")
 	}
 }

@@ -107,7 +107,8 @@ func (o *Options) validate() error {
 		return exit.Errorf(exit.Usage, "use debug, info, warn or error", "unknown level %q", o.Level)
 	}
 	if o.Follow && o.Previous {
-		return exit.Errorf(exit.Usage, "use only one of them", "-f and --previous cannot be combined: a finished run has no new lines")
+		return exit.Errorf(exit.Usage, "use only one of them",
+			"-f and --previous cannot be combined: a finished run has no new lines")
 	}
 	if o.Since < 0 || o.Tail < -1 {
 		return exit.Errorf(exit.Usage, "use --since 10m, --tail 100", "--since and --tail must not be negative")
@@ -159,7 +160,10 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
+	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{
+		v1alpha1.LabelInstance:  o.Name,
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+	}); err != nil {
 		return found{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
 	}
 	var out found
@@ -171,11 +175,15 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 		}
 	}
 	if len(out.replicas) == 0 {
-		return found{}, exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances", "%s has no pods in namespace %s", o.Name, ns)
+		return found{}, exit.Errorf(exit.NotFound,
+			o.Factory.Program().Command("list")+" shows all groups and instances",
+			"%s has no pods in namespace %s", o.Name, ns)
 	}
 	slices.Sort(out.replicas)
 	if len(out.streams) == 0 {
-		return found{}, exit.Errorf(exit.NotFound, "replicas: "+strings.Join(out.replicas, ", "), "%s has no replica %s", o.Name, o.Replica)
+		return found{}, exit.Errorf(
+			exit.NotFound, "replicas: "+strings.Join(out.replicas, ", "), "%s has no replica %s", o.Name, o.Replica,
+		)
 	}
 	slices.SortStableFunc(out.streams, func(a, b stream) int { return strings.Compare(a.source, b.source) })
 	if o.NoOperator || o.Replica != "" || o.ErrorLog {
@@ -185,7 +193,8 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	if err != nil {
 		if apierrors.IsForbidden(err) {
 			if !o.Follow {
-				fmt.Fprintln(o.Streams.ErrOut, "Not available  the operator's log: you are not allowed to list pods in its namespace")
+				fmt.Fprintln(o.Streams.ErrOut,
+					"Not available  the operator's log: you are not allowed to list pods in its namespace")
 			}
 			return out, nil
 		}
@@ -195,7 +204,12 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 		p := &ops[i]
 		if len(p.Spec.Containers) > 0 {
 			out.streams = append(out.streams, stream{
-				namespace: p.Namespace, pod: p.Name, container: p.Spec.Containers[0].Name, source: "operator", run: string(p.UID), operator: true,
+				namespace: p.Namespace,
+				pod:       p.Name,
+				container: p.Spec.Containers[0].Name,
+				source:    "operator",
+				run:       string(p.UID),
+				operator:  true,
 			})
 		}
 	}
@@ -206,14 +220,26 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 func containers(p *corev1.Pod) []stream {
 	out := []stream{}
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		s := stream{namespace: p.Namespace, pod: p.Name, container: c.Name, source: p.Name + "/" + c.Name, run: string(p.UID)}
+		s := stream{
+			namespace: p.Namespace,
+			pod:       p.Name,
+			container: c.Name,
+			source:    p.Name + "/" + c.Name,
+			run:       string(p.UID),
+		}
 		if c.Name == v1alpha1.ContainerName {
 			s.source = p.Name
 		}
 		out = append(out, s)
 	}
 	if len(out) == 0 {
-		out = append(out, stream{namespace: p.Namespace, pod: p.Name, container: v1alpha1.ContainerName, source: p.Name, run: string(p.UID)})
+		out = append(out, stream{
+			namespace: p.Namespace,
+			pod:       p.Name,
+			container: v1alpha1.ContainerName,
+			source:    p.Name,
+			run:       string(p.UID),
+		})
 	}
 	return out
 }

@@ -20,13 +20,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-func start(ctx context.Context, t *testing.T, a *clitest.API, color iostreams.ColorMode, args ...string) (out, errOut *clitest.Buffer, done chan error) {
+func start(
+	ctx context.Context,
+	t *testing.T,
+	a *clitest.API,
+	color iostreams.ColorMode,
+	args ...string,
+) (out, errOut *clitest.Buffer, done chan error) {
 	t.Helper()
 	path := a.Kubeconfig(t, t.TempDir(), "prod")
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = &path
 	out, errOut = &clitest.Buffer{}, &clitest.Buffer{}
-	cmd := logs.New(factory.New(flags, "kubectl mssql"), &iostreams.IOStreams{In: &bytes.Buffer{}, Out: out, ErrOut: errOut, Color: color})
+	cmd := logs.New(factory.New(flags, "kubectl mssql"), &iostreams.IOStreams{
+		In:     &bytes.Buffer{},
+		Out:    out,
+		ErrOut: errOut,
+		Color:  color,
+	})
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
@@ -43,7 +54,13 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 }
 
 func pod(name, container string, init ...string) *corev1.Pod {
-	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelInstance: "demo", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}}}
+	p := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      name,
+			Labels:    map[string]string{v1alpha1.LabelInstance: "demo", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy},
+		},
+	}
 	p.Spec.Containers = []corev1.Container{{Name: container}}
 	for _, n := range init {
 		p.Spec.InitContainers = append(p.Spec.InitContainers, corev1.Container{Name: n})
@@ -54,15 +71,25 @@ func pod(name, container string, init ...string) *corev1.Pod {
 func withLogs(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
-	op := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "controller-1", Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}}}
+	op := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "system",
+			Name:      "controller-1",
+			Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+		},
+	}
 	op.Spec.Containers = []corev1.Container{{Name: "controller"}}
 	a.Add(t, pod("demo-0", "mssql", "controller"), pod("demo-1", "mssql"), op)
 	a.Log("demo-0/controller", "2026-08-22T08:00:00.1Z {\"msg\":\"installed\",\"level\":\"info\"}\n")
-	a.Log("demo-0/mssql", "2026-08-22T08:00:02Z 2026-08-22 08:00:02.00 spid9s      Error: 9002, Severity: 17, State: 9.\n"+
-		"2026-08-22T08:00:02.001Z 2026-08-22 08:00:02.00 spid9s      The log of crm is full.\n"+
-		"2026-08-22T08:00:05Z {\"msg\":\"Lease was renewed\",\"level\":\"debug\"}\n")
-	a.Log("demo-1", "2026-08-22T08:00:01Z {\"msg\":\"renewal failed\",\"level\":\"ERROR\",\"attempt\":2}\n2026-08-22T08:00:03Z {\"msg\":\"slow\",\"level\":\"WARN\"}\n")
-	a.Log("controller-1", "2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"demo-1\"}\n2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"other-1\"}\n")
+	a.Log("demo-0/mssql",
+		"2026-08-22T08:00:02Z 2026-08-22 08:00:02.00 spid9s      Error: 9002, Severity: 17, State: 9.\n"+
+			"2026-08-22T08:00:02.001Z 2026-08-22 08:00:02.00 spid9s      The log of crm is full.\n"+
+			"2026-08-22T08:00:05Z {\"msg\":\"Lease was renewed\",\"level\":\"debug\"}\n")
+	a.Log("demo-1",
+		"2026-08-22T08:00:01Z {\"msg\":\"renewal failed\",\"level\":\"ERROR\",\"attempt\":2}\n"+
+			"2026-08-22T08:00:03Z {\"msg\":\"slow\",\"level\":\"WARN\"}\n")
+	a.Log("controller-1", "2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"demo-1\"}\n"+
+		"2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"other-1\"}\n")
 	return a
 }
 
@@ -135,7 +162,12 @@ func TestLogs_ErrorsHaveTheirCodes(t *testing.T) {
 	t.Parallel()
 	a := withLogs(t)
 	for args, want := range map[string]exit.Code{
-		"nobody": exit.NotFound, "demo demo-9": exit.NotFound, "demo --level loud": exit.Usage, "demo -f --previous": exit.Usage, "": exit.Usage, "demo --since -1s": exit.Usage,
+		"nobody":             exit.NotFound,
+		"demo demo-9":        exit.NotFound,
+		"demo --level loud":  exit.Usage,
+		"demo -f --previous": exit.Usage,
+		"":                   exit.Usage,
+		"demo --since -1s":   exit.Usage,
 	} {
 		if _, _, err := run(t, a, strings.Fields(args)...); exit.Of(err) != want {
 			t.Errorf("%q: got %v, want %d", args, err, want)
@@ -154,7 +186,8 @@ func TestFollow_GoesOnThroughRunsAndWithNewPodsAndRepeatsNothing(t *testing.T) {
 	out, _, done := start(ctx, t, a, iostreams.ColorNever, "demo", "-f")
 	await := func(text string) {
 		t.Helper()
-		for deadline := time.Now().Add(30 * time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
+		for deadline := time.Now().Add(30 *
+			time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
 			if time.Now().After(deadline) {
 				t.Fatalf("%q is not there:\n%s", text, out.String())
 			}
@@ -162,10 +195,13 @@ func TestFollow_GoesOnThroughRunsAndWithNewPodsAndRepeatsNothing(t *testing.T) {
 	}
 	await("promoted replica=demo-1")
 	// The log ends with each answer of this server, as it does when a container ends.
-	a.Log("demo-1", "2026-08-22T08:00:03Z {\"msg\":\"slow\",\"level\":\"WARN\"}\n2026-08-22T08:01:00Z {\"msg\":\"started anew\",\"level\":\"info\"}\n")
+	a.Log("demo-1",
+		"2026-08-22T08:00:03Z {\"msg\":\"slow\",\"level\":\"WARN\"}\n"+
+			"2026-08-22T08:01:00Z {\"msg\":\"started anew\",\"level\":\"info\"}\n")
 	await("started anew")
 	a.Add(t, pod("demo-2", "mssql"))
-	a.Log("demo-2", time.Now().Add(time.Hour).UTC().Format(time.RFC3339)+" {\"msg\":\"third replica\",\"level\":\"info\"}\n")
+	a.Log("demo-2",
+		time.Now().Add(time.Hour).UTC().Format(time.RFC3339)+" {\"msg\":\"third replica\",\"level\":\"info\"}\n")
 	await("third replica")
 	cancel()
 	if err := <-done; err != nil {

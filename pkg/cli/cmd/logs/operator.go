@@ -26,7 +26,8 @@ func operatorPods(ctx context.Context, c client.Client) ([]corev1.Pod, error) {
 	var pods []corev1.Pod
 	for _, operator := range operators {
 		var here corev1.PodList
-		if err = c.List(ctx, &here, part, client.InNamespace(operator.Namespace)); err != nil && !apierrors.IsForbidden(err) {
+		if err = c.List(ctx, &here, part, client.InNamespace(operator.Namespace)); err != nil &&
+			!apierrors.IsForbidden(err) {
 			return nil, err
 		}
 		pods = append(pods, here.Items...)

@@ -18,11 +18,23 @@ import (
 
 func TestOperatorPods_NeedRightsInTheOperatorsNamespaceOnly(t *testing.T) {
 	t.Parallel()
-	operator := metav1.ObjectMeta{Namespace: "system", Name: manifests.Name, Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}}
+	operator := metav1.ObjectMeta{
+		Namespace: "system",
+		Name:      manifests.Name,
+		Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+	}
 	for allowed, want := range map[string]int{"system": 1, "prod": 0} {
-		c := fake.NewClientBuilder().WithObjects(&appsv1.Deployment{ObjectMeta: operator}, &corev1.Pod{ObjectMeta: operator}).WithInterceptorFuncs(interceptor.Funcs{
-			List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-				if _, pods := list.(*corev1.PodList); pods && (&client.ListOptions{}).ApplyOptions(opts).Namespace != allowed {
+		c := fake.NewClientBuilder().WithObjects(
+			&appsv1.Deployment{ObjectMeta: operator}, &corev1.Pod{ObjectMeta: operator},
+		).WithInterceptorFuncs(interceptor.Funcs{
+			List: func(
+				ctx context.Context,
+				c client.WithWatch,
+				list client.ObjectList,
+				opts ...client.ListOption,
+			) error {
+				if _, pods := list.(*corev1.PodList); pods &&
+					(&client.ListOptions{}).ApplyOptions(opts).Namespace != allowed {
 					return apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no role"))
 				}
 				return c.List(ctx, list, opts...)

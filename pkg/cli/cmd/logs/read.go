@@ -37,7 +37,12 @@ type reader struct {
 }
 
 func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
-	opts := &corev1.PodLogOptions{Container: s.container, Follow: follow, Timestamps: true, Previous: r.o.Previous && !s.operator}
+	opts := &corev1.PodLogOptions{
+		Container:  s.container,
+		Follow:     follow,
+		Timestamps: true,
+		Previous:   r.o.Previous && !s.operator,
+	}
 	switch {
 	case !after.IsZero():
 		t := metav1.NewTime(after.Truncate(time.Second))
@@ -67,7 +72,8 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 	for {
 		raw, err := br.ReadString('\n')
 		if raw != "" {
-			if l := c.classify(Parse(s.source, raw), r.pattern); r.keep(s, l, raw) && (after.IsZero() || l.At.After(after)) {
+			if l := c.classify(Parse(s.source, raw), r.pattern); r.keep(s, l, raw) &&
+				(after.IsZero() || l.At.After(after)) {
 				each(l)
 			}
 		}
@@ -134,12 +140,19 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 	case forbidden != nil:
 		return nil, exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
 	}
-	return nil, exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why", "no logs available")
+	return nil, exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
+		"no logs available")
 }
 
 // follow prints what is there in time order, then everything new: of these containers, of
 // their next runs, and of pods that come later.
-func (o *Options) follow(ctx context.Context, r *reader, streams []stream, p *printer, find func(context.Context) ([]stream, error)) error {
+func (o *Options) follow(
+	ctx context.Context,
+	r *reader,
+	streams []stream,
+	p *printer,
+	find func(context.Context) ([]stream, error),
+) error {
 	newest, err := o.once(ctx, r, streams, p)
 	if err != nil {
 		return err
@@ -248,7 +261,8 @@ func (p *printer) print(l Line) {
 	case 2:
 		text = iostreams.Paint(on, iostreams.StyleYellow, text)
 	}
-	fmt.Fprintf(p.o.Streams.Out, "%s%s  %s\n", stamp, iostreams.Paint(on, p.color(l.Source), fmt.Sprintf("%-*s", p.width, l.Source)), text)
+	fmt.Fprintf(p.o.Streams.Out, "%s%s  %s\n", stamp,
+		iostreams.Paint(on, p.color(l.Source), fmt.Sprintf("%-*s", p.width, l.Source)), text)
 }
 
 // color of a source: the first ones have five different ones; the operator is not coloured.

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// NewMaintenance returns the hidden command maintenance, whose subcommands on and off are the names that pause and resume
-// had in release 0.1.0.
+// NewMaintenance returns the hidden command maintenance, whose subcommands on and off are the names that pause and
+// resume had in release 0.1.0.
 func NewMaintenance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "maintenance",
@@ -22,7 +22,8 @@ func NewMaintenance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1]s resume.`, f.Name()),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "unknown verb %q: expected on or off", args[0])
+				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
+					"unknown verb %q: expected on or off", args[0])
 			}
 			return nil
 		},

@@ -26,8 +26,8 @@ type Options struct {
 	on, now bool
 }
 
-// command adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb as
-// documents report it.
+// command adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb
+// as documents report it.
 func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, on: on}
 	cmd.Args = arguments.OneName("group or instance")
@@ -37,7 +37,8 @@ func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name
 	}
 	o.AddTo(cmd, time.Minute)
 	if on {
-		cmd.Flags().BoolVar(&o.now, "now", false, "Do not wait for a replica that a rollout has stopped; it stays down until you resume")
+		cmd.Flags().BoolVar(&o.now, "now", false,
+			"Do not wait for a replica that a rollout has stopped; it stays down until you resume")
 	}
 	return cmd
 }
@@ -101,7 +102,8 @@ func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
 	if !o.on {
 		p := &change.Plan{Title: "Resume " + what, Level: change.Reversible}
 		p.Add("was", "%s", change.PausedText(note))
-		p.Add("effect", "the operator reconciles it again and starts at once with what is due: recovery, rollouts, a failover")
+		p.Add("effect",
+			"the operator reconciles it again and starts at once with what is due: recovery, rollouts, a failover")
 		return p
 	}
 	p := &change.Plan{Title: "Pause " + what, Level: change.Reversible, Undo: o.Command("resume", o.Name)}
@@ -141,14 +143,17 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		switch {
 		case o.on && !running.Paused(s) && running.Replaced(s) != "":
-			t.Step("the pause begins when %s is back; to leave it down: %s", running.Replaced(s), o.Command(o.Verb, o.Name, "--now"))
+			t.Step("the pause begins when %s is back; to leave it down: %s",
+				running.Replaced(s), o.Command(o.Verb, o.Name, "--now"))
 			return false, nil
 		case !o.reached(s.Status().Phase):
 			t.Step("waiting for the operator to notice")
 			return false, nil
 		case o.on && s.Group != nil && change.Operation(s.Group) != nil:
-			return false, exit.Errorf(exit.Conflict, "let it finish, and then pause again: "+o.Command("resume", o.Name),
-				"%s is paused, but a %s had just started and is now stopped halfway, so writes may be down", o.Name, change.Operation(s.Group).Kind)
+			return false, exit.Errorf(exit.Conflict,
+				"let it finish, and then pause again: "+o.Command("resume", o.Name),
+				"%s is paused, but a %s had just started and is now stopped halfway, so writes may be down",
+				o.Name, change.Operation(s.Group).Kind)
 		case o.on:
 			t.Done("%s paused", o.Name)
 		default:

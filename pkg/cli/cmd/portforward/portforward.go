@@ -80,10 +80,12 @@ func (o *options) run(ctx context.Context) error {
 	}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(int(o.port))))
 	if err != nil {
-		return exit.With(exit.Conflict, "choose another port, or leave it out for a free one", fmt.Errorf("cannot open the local port: %w", err))
+		return exit.With(exit.Conflict, "choose another port, or leave it out for a free one",
+			fmt.Errorf("cannot open the local port: %w", err))
 	}
 	defer func() { _ = l.Close() }()
-	fmt.Fprintf(o.Streams.ErrOut, "%s %s leads to %s; Ctrl-C ends it\n", o.Streams.Mark(iostreams.MarkOK), l.Addr(), route.Host())
+	fmt.Fprintf(o.Streams.ErrOut, "%s %s leads to %s; Ctrl-C ends it\n",
+		o.Streams.Mark(iostreams.MarkOK), l.Addr(), route.Host())
 	if why != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s no connection string: %v\n", o.Streams.Mark(iostreams.MarkWarn), why)
 	} else {
@@ -96,7 +98,9 @@ func (o *options) run(ctx context.Context) error {
 	}
 	dial := cluster.PodDialer(config)
 	r := &relay{
-		pods: route.Pods, clk: o.Factory.Clock(), streams: o.Streams,
+		pods:    route.Pods,
+		clk:     o.Factory.Clock(),
+		streams: o.Streams,
 		dial: func(ctx context.Context, pod string) (net.Conn, error) {
 			return dial(ctx, o.Namespace, pod, "", route.Port)
 		},

@@ -123,7 +123,8 @@ func (r *relay) watch(ctx context.Context, ticker clock.Ticker) {
 			continue // what is not known ends nothing
 		}
 		if left := r.end(func(pod string) bool { return !slices.Contains(pods, pod) }); len(left) > 0 {
-			r.say(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server", strings.Join(left, ", "))
+			r.say(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server",
+				strings.Join(left, ", "))
 		}
 	}
 }

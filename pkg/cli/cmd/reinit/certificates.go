@@ -15,11 +15,13 @@ func (o *Options) lastCertificate() string {
 	return why
 }
 
-// refuseLastCertificate keeps a volume from which such a certificate can still be saved. That of a server that is down goes only
-// with the consent to data loss.
+// refuseLastCertificate keeps a volume from which such a certificate can still be saved. That of a server that is down
+// goes only with the consent to data loss.
 func (o *Options) refuseLastCertificate() error {
 	if why, s := o.lastCertificate(), change.StatusOf(o.Group, o.Target); why != "" && s != nil && s.Reachable {
-		return exit.Errorf(exit.Refused, "wait until another replica has it, or save it with BACKUP CERTIFICATE and drop it there: "+o.Command("status", o.Name),
+		return exit.Errorf(exit.Refused,
+			"wait until another replica has it, or save it with BACKUP CERTIFICATE and drop it there: "+
+				o.Command("status", o.Name),
 			"cannot reinitialize %s: %s", o.Target, why)
 	}
 	return nil

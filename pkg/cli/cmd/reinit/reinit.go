@@ -26,8 +26,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// reason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run uses it
-// to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
+// reason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run
+// uses it to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
 func reason(claim, why string) string {
 	text := advice.ReinitOfVolume + claim
 	if why != "" {
@@ -99,7 +99,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	if o.Instance != nil {
-		return exit.Errorf(exit.Refused, "", "cannot reinitialize %s: it is a standalone instance, and no other replica has its data", o.Name)
+		return exit.Errorf(exit.Refused, "",
+			"cannot reinitialize %s: it is a standalone instance, and no other replica has its data", o.Name)
 	}
 	if err := o.Replica(o.Target); err != nil {
 		return err
@@ -116,7 +117,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		_, ours = claimOf(f)
 	}
 	if f != nil && !ours {
-		return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, o.Target), "cannot reinitialize %s: it is %s", o.Target, change.FenceText(*f))
+		return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, o.Target), "cannot reinitialize %s: it is %s",
+			o.Target, change.FenceText(*f))
 	}
 	if o.old, err = o.volumes(ctx); err != nil {
 		return err
@@ -149,10 +151,17 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 
 // resume what another call began. While the old volume is still there it is asked again: what
 // the others hold may have changed since. done after a dry run.
-func (o *Options) resume(ctx context.Context, r *change.Result, f *v1alpha1.FencedReplica, w change.Without) (done bool, err error) {
-	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n", o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
+func (o *Options) resume(
+	ctx context.Context,
+	r *change.Result,
+	f *v1alpha1.FencedReplica,
+	w change.Without,
+) (done bool, err error) {
+	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
+		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
 	uid, _ := claimOf(f)
-	deleted := !o.old.has(uid) || !slices.ContainsFunc(o.old, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
+	deleted := !o.old.has(uid) ||
+		!slices.ContainsFunc(o.old, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
 	if o.Dry() {
 		if !deleted {
 			o.ShowDryRun(o.plan(w, true), r, "")
@@ -186,7 +195,11 @@ func (o *Options) resume(ctx context.Context, r *change.Result, f *v1alpha1.Fenc
 func (o *Options) fenced(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
 	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
-		return nil, exit.With(exit.Unexpected, "show it: "+o.Factory.Program().Kubectl("get sqlag -n %s %s -o yaml", o.Namespace, o.Name), err)
+		return nil, exit.With(
+			exit.Unexpected,
+			"show it: "+o.Factory.Program().Kubectl("get sqlag -n %s %s -o yaml", o.Namespace, o.Name),
+			err,
+		)
 	}
 	return change.FindFence(list, o.Target), nil
 }
@@ -199,20 +212,25 @@ func (o *Options) refuse(w change.Without) error {
 	case !g.Status.InitializationComplete:
 		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
 	case w.Primary:
-		return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name), "cannot reinitialize %s: it is the primary, and the others are seeded from it", o.Target)
+		return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name),
+			"cannot reinitialize %s: it is the primary, and the others are seeded from it", o.Target)
 	case w.Headless:
-		return exit.Errorf(exit.Refused, status, "cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
+		return exit.Errorf(exit.Refused, status,
+			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
 	case o.out:
 		// Neither the quorum nor the commits have it now, and only a new volume brings it back.
 	case w.NoQuorum():
-		return exit.Errorf(exit.Refused, status, "cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, writes stop at the next configuration change", o.Target, w.Left, w.Voters)
+		return exit.Errorf(exit.Refused, status,
+			"cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, "+
+				"writes stop at the next configuration change", o.Target, w.Left, w.Voters)
 	case w.Stalls() && w.Required:
 		return exit.Errorf(exit.Refused, status, "cannot reinitialize %s: %s", o.Target, w.Describe())
 	}
 	return o.refuseLastCertificate()
 }
 
-// alreadyOut reports whether the group does without the replica for another reason than this command's fence f, which may be nil.
+// alreadyOut reports whether the group does without the replica for another reason than this command's
+// fence f, which may be nil.
 func (o *Options) alreadyOut(f *v1alpha1.FencedReplica) bool {
 	if s := change.StatusOf(o.Group, o.Target); s == nil || s.Connected {
 		return false
@@ -240,19 +258,29 @@ func (o *Options) mayHoldMore() string {
 // ready to take over for want of its answer: then only their copies count.
 func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	g := o.Group
-	p := &change.Plan{Title: fmt.Sprintf("Reinitialize %s/%s: %s", g.Namespace, g.Name, o.Target), Level: change.Copy, Word: o.Target}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Reinitialize %s/%s: %s", g.Namespace, g.Name, o.Target),
+		Level: change.Copy,
+		Word:  o.Target,
+	}
 	claims := "the PVC of the data volume"
-	if names := o.old.names(); len(names) != 1 || names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
+	if names := o.old.names(); len(names) != 1 ||
+		names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
 		claims = "PVC " + strings.Join(names, ", PVC ")
 	}
-	p.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s", claims, g.Status.PrimaryReplica)
+	p.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s",
+		claims, g.Status.PrimaryReplica)
 	if g.Spec.Storage.ReclaimPolicy == corev1.PersistentVolumeReclaimDelete {
 		p.Add("volume", "reclaimPolicy is Delete: the old volume and its data are deleted permanently")
 	} else {
-		p.Add("volume", "reclaimPolicy is Retain: the old volume is released and stays in the cluster until you delete it")
+		p.Add("volume",
+			"reclaimPolicy is Retain: the old volume is released and stays in the cluster until you delete it")
 	}
-	if names := slices.Compact(slices.Sorted(slices.Values(append(change.OutsideOn(g, o.Target), o.restored...)))); len(names) > 0 {
-		p.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s", o.Target, strings.Join(names, ", "))
+	if names := slices.Compact(slices.Sorted(
+		slices.Values(append(change.OutsideOn(g, o.Target), o.restored...)),
+	)); len(names) > 0 {
+		p.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
+			o.Target, strings.Join(names, ", "))
 	}
 	if o.spool != "" {
 		p.Add("backups", "%s", o.spool)
@@ -261,21 +289,27 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Add("writes", "%s", text)
 	}
 	if w.Synchronized <= 0 || (!fenced && len(w.Successors) == 0) {
-		p.Add("risk", "until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost", g.Status.PrimaryReplica)
+		p.Add("risk",
+			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
+			g.Status.PrimaryReplica)
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
 	if node := o.old.goneNode(); node != "" {
-		p.Add("risk", "node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
+		p.Add("risk",
+			"node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
 	if why := o.mayHoldMore(); why != "" {
-		p.Add("risk", "%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them", o.Target, why)
+		p.Add("risk",
+			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
+			o.Target, why)
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
 	o.certificate = o.lastCertificate()
 	if o.certificate != "" {
-		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again", o.Target, o.certificate)
+		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
+			o.Target, o.certificate)
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
@@ -300,13 +334,18 @@ func (o *Options) again(done string) error {
 	default:
 		return nil
 	}
-	return exit.With(exit.Refused, fmt.Sprintf("%s; %s stays fenced; to unfence it: %s", done, o.Target, o.Command("fence off", o.Name, o.Target)), err)
+	return exit.With(
+		exit.Refused,
+		fmt.Sprintf("%s; %s stays fenced; to unfence it: %s", done, o.Target, o.Command("fence off", o.Name, o.Target)),
+		err,
+	)
 }
 
 // begin asks and fences; done after a dry run.
 func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without) (done bool, err error) {
 	if len(o.old) == 0 {
-		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name), "%s has no volume: the operator creates one without this command", o.Target)
+		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),
+			"%s has no volume: the operator creates one without this command", o.Target)
 	}
 	claim := o.old[0]
 	dry := o.DryRun
@@ -365,7 +404,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 		case !ours:
 			return false, exit.Errorf(exit.Conflict, "", "%s was fenced by someone else", o.Target)
 		case g.Status.PrimaryReplica == o.Target:
-			return false, exit.Errorf(exit.Refused, "unfence it: "+o.Command("fence off", o.Name, o.Target), "%s has just become the primary; nothing was deleted", o.Target)
+			return false, exit.Errorf(exit.Refused, "unfence it: "+o.Command("fence off", o.Name, o.Target),
+				"%s has just become the primary; nothing was deleted", o.Target)
 		}
 		o.holding = true
 		if s == nil || s.Fence == nil || s.Fence.Reason != f.Reason || !s.Fence.Since.Equal(f.Since) {
@@ -388,11 +428,16 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	if e := (*exit.Error)(nil); r.Result != change.ResultRunning && errors.As(err, &e) {
 		hint = e.Hint // it names the permission that is missing
 	}
-	return exit.With(code, fmt.Sprintf("%s; until then %s stays fenced; to unfence it: %s", hint, o.Target, o.Command("fence off", o.Name, o.Target)), err)
+	return exit.With(
+		code,
+		fmt.Sprintf("%s; until then %s stays fenced; to unfence it: %s",
+			hint, o.Target, o.Command("fence off", o.Name, o.Target)),
+		err,
+	)
 }
 
-// mayDelete has the API server judge the deletions that follow the fence. Without the permission for them the replica would
-// stay fenced.
+// mayDelete has the API server judge the deletions that follow the fence. Without the permission for them
+// the replica would stay fenced.
 func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: o.Target}}
 	if err := o.Client.Delete(ctx, claim.DeepCopy(), client.DryRunAll); apierrors.IsForbidden(err) {
@@ -408,7 +453,12 @@ func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeC
 }
 
 // replace deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
-func (o *Options) replace(ctx context.Context, t *change.Trail, old string, s *v1alpha1.ReplicaStatus) (fresh bool, err error) {
+func (o *Options) replace(
+	ctx context.Context,
+	t *change.Trail,
+	old string,
+	s *v1alpha1.ReplicaStatus,
+) (fresh bool, err error) {
 	v, err := o.volumes(ctx)
 	switch {
 	case err != nil:
@@ -451,7 +501,8 @@ func (o *Options) deletePod(ctx context.Context, t *change.Trail, s *v1alpha1.Re
 	case err != nil:
 		return readAgain(t, o.notAllowed(err, "get", "pods"))
 	case pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Before(o.Now()) && s.Message != "":
-		t.Step("waiting for the pod to stop: %s", s.Message) // its node does not respond, and the message has the way out
+		// its node does not respond, and the message has the way out
+		t.Step("waiting for the pod to stop: %s", s.Message)
 		return nil
 	case pod.DeletionTimestamp != nil || pod.Spec.NodeName == "":
 		t.Step("waiting for the pod to stop")
@@ -479,7 +530,12 @@ func (o *Options) delete(ctx context.Context, x client.Object, resource string) 
 
 func (o *Options) notAllowed(err error, verb, resource string) error {
 	if apierrors.IsForbidden(err) {
-		return exit.With(exit.Forbidden, fmt.Sprintf("ask an administrator for %s on %s in namespace %s, then run the same command again", verb, resource, o.Namespace), err)
+		return exit.With(
+			exit.Forbidden,
+			fmt.Sprintf("ask an administrator for %s on %s in namespace %s, then run the same command again",
+				verb, resource, o.Namespace),
+			err,
+		)
 	}
 	return fmt.Errorf("%s %s of %s: %w", verb, resource, o.Target, err)
 }
@@ -487,8 +543,8 @@ func (o *Options) notAllowed(err error, verb, resource string) error {
 // unfenceTries bounds the attempts to remove the fence.
 const unfenceTries = 5
 
-// unfence removes the fence. A refusal is expected: at this moment the operator takes the replica out of the commit rule, which
-// changes the group's configuration.
+// unfence removes the fence. A refusal is expected: at this moment the operator takes the replica out of the commit
+// rule, which changes the group's configuration.
 func (o *Options) unfence(ctx context.Context) (err error) {
 	for range unfenceTries {
 		if err = o.removeFence(ctx); exit.Of(err) != exit.Refused {

@@ -11,10 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// spoolLoss describes the backups that are lost with the volume because they are not in the store yet (B9). It returns "" only
-// if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's instance manager reports none.
+// spoolLoss describes the backups that are lost with the volume because they are not in the store yet (B9). It returns
+// "" only if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's instance
+// manager reports none.
 func (o *Options) spoolLoss(ctx context.Context) string {
-	kept := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil && !o.old.named(v1alpha1.VolumeBackup.ClaimName(o.Target))
+	kept := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
+		!o.old.named(v1alpha1.VolumeBackup.ClaimName(o.Target))
 	if !o.Group.Spec.Backup.Managed() || kept {
 		return ""
 	}
@@ -27,11 +29,15 @@ func (o *Options) spoolLoss(ctx context.Context) string {
 	}
 	switch s := a.Report.Backups; {
 	case a.Err != nil:
-		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s", o.Target, status.Brief(a.Err), effect)
+		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s",
+			o.Target, status.Brief(a.Err), effect)
 	case s == nil || s.SpoolFiles == 0:
 		return ""
 	default:
-		return fmt.Sprintf("not in the store yet: %s on %s (%s); they are %s; to keep them, wait until the store has them: %s",
-			humanize.Count(s.SpoolFiles, "backup"), o.Target, humanize.Size(s.SpoolBytes), effect, o.Command("status", o.Name, "-v"))
+		return fmt.Sprintf(
+			"not in the store yet: %s on %s (%s); they are %s; to keep them, wait until the store has them: %s",
+			humanize.Count(s.SpoolFiles, "backup"), o.Target, humanize.Size(s.SpoolBytes), effect,
+			o.Command("status", o.Name, "-v"),
+		)
 	}
 }

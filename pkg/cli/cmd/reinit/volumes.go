@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// volumes are the PVCs that are replaced: those of the data and the log volume, which are one unit, and others whose volume is lost.
+// volumes are the PVCs that are replaced: those of the data and the log volume, which are one unit, and
+// others whose volume is lost.
 // The first one stands for all: its UID is in the reason of the fence, and it is deleted last.
 type volumes []*corev1.PersistentVolumeClaim
 
@@ -27,8 +28,13 @@ func (o *Options) volumes(ctx context.Context) (volumes, error) {
 	}
 	var v volumes
 	for _, kind := range v1alpha1.VolumeKinds() {
-		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool { return c.Name == kind.ClaimName(o.Target) })
-		if i >= 0 && (kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog || (len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil)) {
+		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
+			return c.Name == kind.ClaimName(o.Target)
+		})
+		if i >= 0 &&
+			(kind == v1alpha1.VolumeData ||
+				kind == v1alpha1.VolumeLog ||
+				(len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil)) {
 			v = append(v, &claims.Items[i])
 		}
 	}
@@ -63,12 +69,13 @@ func (v volumes) goneNode() string {
 	return ""
 }
 
-// refuseRunning refuses while the server of a node that is gone still runs. Nothing in Kubernetes can stop it any more, and a
-// second server of its name would be taken for the same replica.
+// refuseRunning refuses while the server of a node that is gone still runs. Nothing in Kubernetes can stop it any more,
+// and a second server of its name would be taken for the same replica.
 func (o *Options) refuseRunning(v volumes) error {
 	if s := change.StatusOf(o.Group, o.Target); v.goneNode() != "" && s != nil && s.Connected {
 		return exit.Errorf(exit.Refused, "power the machine off, then run the same command again",
-			"cannot reinitialize %s: node %s is gone from Kubernetes, but its SQL Server is still connected to the primary", o.Target, v.goneNode())
+			"cannot reinitialize %s: node %s is gone from Kubernetes, but its SQL Server is still connected "+
+				"to the primary", o.Target, v.goneNode())
 	}
 	return nil
 }

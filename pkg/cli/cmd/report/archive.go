@@ -92,7 +92,9 @@ func (a *Archive) Index() string {
 // safePath keeps names from the cluster inside the archive.
 func safePath(path string) string {
 	path = strings.ReplaceAll(path, "\\", "_")
-	parts := slices.DeleteFunc(strings.Split(path, "/"), func(p string) bool { return p == "" || p == "." || p == ".." })
+	parts := slices.DeleteFunc(strings.Split(path, "/"), func(p string) bool {
+		return p == "" || p == "." || p == ".."
+	})
 	return strings.Join(parts, "/")
 }
 
@@ -115,7 +117,13 @@ func (a *Archive) WriteTar(path string) (err error) {
 	defer a.mu.Unlock()
 	for _, p := range paths {
 		text := a.files[p].text
-		h := &tar.Header{Name: a.root + "/" + p, Mode: 0o600, Size: int64(len(text)), ModTime: a.at, Typeflag: tar.TypeReg}
+		h := &tar.Header{
+			Name:     a.root + "/" + p,
+			Mode:     0o600,
+			Size:     int64(len(text)),
+			ModTime:  a.at,
+			Typeflag: tar.TypeReg,
+		}
 		if err := w.WriteHeader(h); err != nil {
 			return errors.Join(err, tmp.Close())
 		}

@@ -64,7 +64,9 @@ func (g *gatherer) gather(ctx context.Context) error {
 	if err != nil {
 		g.archive.Fail("operators", err)
 	}
-	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool { return !i.Watches(g.namespace) })
+	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool {
+		return !i.Watches(g.namespace)
+	})
 	// Secrets first: what they hold must be known before any text goes in.
 	g.secrets(ctx)
 	var pods corev1.PodList
@@ -87,8 +89,14 @@ func (g *gatherer) parts(ctx context.Context) {
 		name string
 		run  func(context.Context)
 	}{
-		{name: "objects", run: g.objects}, {name: "cluster", run: g.cluster}, {name: "events", run: g.events}, {name: "logs", run: g.logs},
-		{name: "operator", run: g.operator}, {name: "instance managers", run: g.managers}, {name: "servers", run: g.servers}, {name: "status and checks", run: g.overview},
+		{name: "objects", run: g.objects},
+		{name: "cluster", run: g.cluster},
+		{name: "events", run: g.events},
+		{name: "logs", run: g.logs},
+		{name: "operator", run: g.operator},
+		{name: "instance managers", run: g.managers},
+		{name: "servers", run: g.servers},
+		{name: "status and checks", run: g.overview},
 	}
 	finished := make(chan int, len(all))
 	running := map[int]string{}
@@ -170,7 +178,8 @@ func (g *gatherer) secrets(ctx context.Context) {
 	for _, ns := range namespaces {
 		var list corev1.SecretList
 		if err := g.client.List(ctx, &list, client.InNamespace(ns)); err != nil {
-			g.archive.Fail("Secrets of namespace "+ns+" (their values are removed only where they look like secrets)", err)
+			g.archive.Fail("Secrets of namespace "+ns+" (their values are removed only where they look like secrets)",
+				err)
 			continue
 		}
 		for i := range list.Items {
@@ -204,7 +213,9 @@ func (g *gatherer) dull(key string, value []byte) bool {
 	if len(value) > largestSecret || string(value) == g.o.Name || string(value) == g.namespace {
 		return true
 	}
-	return slices.Contains([]string{"namespace", "username", "user", "host", "hostname", "port", "database", "dbname", "type", "provider"}, strings.ToLower(key))
+	return slices.Contains([]string{
+		"namespace", "username", "user", "host", "hostname", "port", "database", "dbname", "type", "provider",
+	}, strings.ToLower(key))
 }
 
 func (g *gatherer) refersTo(secret string) bool {
@@ -218,11 +229,17 @@ func (g *gatherer) refersTo(secret string) bool {
 	if keys, _ := spec.Backup.Effective().Store.References(); keys != nil && keys.Name == secret {
 		return true
 	}
-	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool { return r.Name == secret })
+	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
+		return r.Name == secret
+	})
 }
 
 // list reads objects of one kind as they are.
-func (g *gatherer) list(ctx context.Context, apiVersion, kind string, opts ...client.ListOption) ([]*unstructured.Unstructured, error) {
+func (g *gatherer) list(
+	ctx context.Context,
+	apiVersion, kind string,
+	opts ...client.ListOption,
+) ([]*unstructured.Unstructured, error) {
 	l := &unstructured.UnstructuredList{}
 	l.SetAPIVersion(apiVersion)
 	l.SetKind(kind + "List")

@@ -31,7 +31,9 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 		p := &pods[i]
 		restarted := map[string]bool{}
 		started := map[string]bool{}
-		for _, list := range [][]corev1.ContainerStatus{p.Status.InitContainerStatuses, p.Status.ContainerStatuses, p.Status.EphemeralContainerStatuses} {
+		for _, list := range [][]corev1.ContainerStatus{
+			p.Status.InitContainerStatuses, p.Status.ContainerStatuses, p.Status.EphemeralContainerStatuses,
+		} {
 			for _, s := range list {
 				restarted[s.Name] = s.RestartCount > 0 || s.LastTerminationState.Terminated != nil
 				started[s.Name] = s.State.Waiting == nil || restarted[s.Name]
@@ -77,7 +79,12 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 		path = fmt.Sprintf("%s/%s/%s.previous.log", folder, pod, container)
 		what = "previous " + what
 	}
-	opts := &corev1.PodLogOptions{Container: container, Previous: previous, Timestamps: true, LimitBytes: ptr.To(int64(largestLog))}
+	opts := &corev1.PodLogOptions{
+		Container:  container,
+		Previous:   previous,
+		Timestamps: true,
+		LimitBytes: ptr.To(int64(largestLog)),
+	}
 	if g.o.Since > 0 {
 		opts.SinceSeconds = ptr.To(int64(max(g.o.Since/time.Second, 1)))
 	}
@@ -119,7 +126,8 @@ func (g *gatherer) operator(ctx context.Context) {
 		if list, err := g.list(ctx, "v1", "ConfigMap", client.InNamespace(i.Namespace), part); err != nil {
 			g.archive.Fail("settings of the operator in "+i.Namespace, err)
 		} else {
-			g.addObjects(folder+"/settings.yaml", "the options of the installation", slices.DeleteFunc(list, manifests.IsDashboard))
+			g.addObjects(folder+"/settings.yaml", "the options of the installation",
+				slices.DeleteFunc(list, manifests.IsDashboard))
 		}
 		list, err := g.list(ctx, "v1", "Pod", client.InNamespace(i.Namespace), part)
 		if err != nil {
@@ -137,6 +145,7 @@ func (g *gatherer) operator(ctx context.Context) {
 			pods = append(pods, p)
 		}
 		g.podLogs(ctx, folder+"/logs", pods)
-		g.eventsOf(ctx, i.Namespace, folder+"/events.txt", "events about the operator", func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })
+		g.eventsOf(ctx, i.Namespace, folder+"/events.txt", "events about the operator",
+			func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })
 	}
 }

@@ -57,8 +57,12 @@ func (g *gatherer) objects(ctx context.Context) {
 	for _, o := range []struct {
 		object client.Object
 		kind   string
-	}{{object: g.facts.group, kind: "SQLServerAvailabilityGroup"}, {object: g.facts.instance, kind: "SQLServerInstance"}} {
-		if (g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup") || (g.facts.instance == nil && o.kind == "SQLServerInstance") {
+	}{
+		{object: g.facts.group, kind: "SQLServerAvailabilityGroup"},
+		{object: g.facts.instance, kind: "SQLServerInstance"},
+	} {
+		if (g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup") ||
+			(g.facts.instance == nil && o.kind == "SQLServerInstance") {
 			continue
 		}
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o.object)
@@ -69,28 +73,53 @@ func (g *gatherer) objects(ctx context.Context) {
 		u := &unstructured.Unstructured{Object: m}
 		u.SetAPIVersion(v1alpha1.GroupVersion.String())
 		u.SetKind(o.kind)
-		g.addObjects("resources/resource.yaml", "the resource with its spec and status", []*unstructured.Unstructured{u})
+		g.addObjects("resources/resource.yaml", "the resource with its spec and status",
+			[]*unstructured.Unstructured{u})
 	}
 	lease := &unstructured.Unstructured{}
 	lease.SetAPIVersion("coordination.k8s.io/v1")
 	lease.SetKind("Lease")
 	if g.facts.group != nil {
-		if err := g.client.Get(ctx, client.ObjectKey{Namespace: g.namespace, Name: v1alpha1.LeaseName(g.o.Name)}, lease); err != nil {
+		if err := g.client.Get(ctx, client.ObjectKey{
+			Namespace: g.namespace,
+			Name:      v1alpha1.LeaseName(g.o.Name),
+		}, lease); err != nil {
 			g.archive.Fail("Lease "+v1alpha1.LeaseName(g.o.Name), err)
 		} else {
-			g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule", []*unstructured.Unstructured{lease})
+			g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule",
+				[]*unstructured.Unstructured{lease})
 		}
 	}
 	for _, k := range []struct{ apiVersion, kind, file, about string }{
 		{apiVersion: "v1", kind: "Pod", file: "pods", about: "the pods"},
-		{apiVersion: "v1", kind: "PersistentVolumeClaim", file: "persistentvolumeclaims", about: "the PVCs of the volumes"},
+		{
+			apiVersion: "v1",
+			kind:       "PersistentVolumeClaim",
+			file:       "persistentvolumeclaims",
+			about:      "the PVCs of the volumes",
+		},
 		{apiVersion: "v1", kind: "Service", file: "services", about: "the Services"},
-		{apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", file: "endpointslices", about: "the endpoints of the Services"},
-		{apiVersion: "v1", kind: "ConfigMap", file: "configmaps", about: "mssql.conf and the instance managers' settings"},
+		{
+			apiVersion: "discovery.k8s.io/v1",
+			kind:       "EndpointSlice",
+			file:       "endpointslices",
+			about:      "the endpoints of the Services",
+		},
+		{
+			apiVersion: "v1",
+			kind:       "ConfigMap",
+			file:       "configmaps",
+			about:      "mssql.conf and the instance managers' settings",
+		},
 		{apiVersion: "v1", kind: "ServiceAccount", file: "serviceaccounts", about: "the ServiceAccount of the pods"},
 		{apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", file: "roles", about: "the permissions of the pods"},
 		{apiVersion: "rbac.authorization.k8s.io/v1", kind: "RoleBinding", file: "rolebindings", about: ""},
-		{apiVersion: "policy/v1", kind: "PodDisruptionBudget", file: "poddisruptionbudgets", about: "the disruption budget"},
+		{
+			apiVersion: "policy/v1",
+			kind:       "PodDisruptionBudget",
+			file:       "poddisruptionbudgets",
+			about:      "the disruption budget",
+		},
 		{apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", file: "networkpolicies", about: ""},
 	} {
 		opts := []client.ListOption{client.InNamespace(g.namespace), g.labels()}
@@ -111,7 +140,10 @@ func (g *gatherer) objects(ctx context.Context) {
 
 // declared are the databases and logins that objects of their own declare for the group or instance.
 func (g *gatherer) declared(ctx context.Context) {
-	for kind, about := range map[string]string{"SQLServerDatabase": "the declared databases", "SQLServerLogin": "the declared logins"} {
+	for kind, about := range map[string]string{
+		"SQLServerDatabase": "the declared databases",
+		"SQLServerLogin":    "the declared logins",
+	} {
 		list, err := g.list(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
 		if err != nil {
 			if !manifests.NoSuchKind(err) { // an older installation has none
@@ -164,13 +196,17 @@ func (g *gatherer) cluster(ctx context.Context) {
 	var b strings.Builder
 	for _, n := range nodes.Items {
 		i := n.Status.NodeInfo
-		fmt.Fprintf(&b, "%s\n  %s, kubelet %s, kernel %s, %s, boot %s\n", n.Name, i.Architecture, i.KubeletVersion, i.KernelVersion, i.ContainerRuntimeVersion, i.BootID)
-		fmt.Fprintf(&b, "  allocatable cpu %s, memory %s; zone %s; unschedulable %v\n", n.Status.Allocatable.Cpu(), n.Status.Allocatable.Memory(), n.Labels[corev1.LabelTopologyZone], n.Spec.Unschedulable)
+		fmt.Fprintf(&b, "%s\n  %s, kubelet %s, kernel %s, %s, boot %s\n",
+			n.Name, i.Architecture, i.KubeletVersion, i.KernelVersion, i.ContainerRuntimeVersion, i.BootID)
+		fmt.Fprintf(&b, "  allocatable cpu %s, memory %s; zone %s; unschedulable %v\n",
+			n.Status.Allocatable.Cpu(), n.Status.Allocatable.Memory(), n.Labels[corev1.LabelTopologyZone],
+			n.Spec.Unschedulable)
 		for _, t := range n.Spec.Taints {
 			fmt.Fprintf(&b, "  taint %s\n", t.ToString())
 		}
 		for _, c := range n.Status.Conditions {
-			fmt.Fprintf(&b, "  %s=%s since %s %s %s\n", c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
+			fmt.Fprintf(&b, "  %s=%s since %s %s %s\n",
+				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
 	}
 	g.archive.Add("cluster/nodes.txt", "a summary of the nodes", []byte(b.String()))
@@ -178,14 +214,23 @@ func (g *gatherer) cluster(ctx context.Context) {
 
 // events of the namespace that are about the resource or its objects, oldest first.
 func (g *gatherer) events(ctx context.Context) {
-	g.eventsOf(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first", func(o corev1.ObjectReference) bool {
-		name := o.Name
-		return slices.Contains(g.facts.declared, o.Kind+"/"+name) || name == g.o.Name || strings.HasPrefix(name, g.o.Name+"-") ||
-			slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool { return strings.HasPrefix(name, kind.ClaimName(g.o.Name+"-")) })
-	})
+	g.eventsOf(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first",
+		func(o corev1.ObjectReference) bool {
+			name := o.Name
+			return slices.Contains(g.facts.declared, o.Kind+"/"+name) ||
+				name == g.o.Name ||
+				strings.HasPrefix(name, g.o.Name+"-") ||
+				slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
+					return strings.HasPrefix(name, kind.ClaimName(g.o.Name+"-"))
+				})
+		})
 }
 
-func (g *gatherer) eventsOf(ctx context.Context, namespace, path, about string, match func(corev1.ObjectReference) bool) {
+func (g *gatherer) eventsOf(
+	ctx context.Context,
+	namespace, path, about string,
+	match func(corev1.ObjectReference) bool,
+) {
 	var list corev1.EventList
 	if err := g.client.List(ctx, &list, client.InNamespace(namespace)); err != nil {
 		g.archive.Fail("events of namespace "+namespace, err)

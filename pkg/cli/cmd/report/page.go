@@ -19,12 +19,20 @@ const pageFile = "dashboard.html"
 
 // page adds the dashboard's pages Overview and History as one file.
 func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Program) {
-	t, now := web.Target{Namespace: g.namespace, Name: g.o.Name, Self: self.In(g.namespace)}, g.o.Factory.Clock().Now().UTC()
+	t, now := web.Target{
+		Namespace: g.namespace,
+		Name:      g.o.Name,
+		Self:      self.In(g.namespace),
+	}, g.o.Factory.Clock().Now().UTC()
 	facts := history.Facts{Group: g.facts.group}
 	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.o.Name)
 	state, stateErr := overview.GroupView(seen, t, now)
 	past, pastErr := history.View(facts, t, now)
-	text, err := web.Static(t, now, web.Section{Title: "Overview", Style: overview.Style, View: state}, web.Section{Title: "History", Style: history.Style, View: past})
+	text, err := web.Static(t, now, web.Section{Title: "Overview", Style: overview.Style, View: state}, web.Section{
+		Title: "History",
+		Style: history.Style,
+		View:  past,
+	})
 	if err := errors.Join(stateErr, pastErr, err); err != nil {
 		g.archive.Fail(pageFile, err)
 		return
@@ -33,13 +41,14 @@ func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Prog
 }
 
 var (
-	// htmlPiece is the style sheet, a tag, or the text between two tags. html/template escapes <, > and " everywhere else.
+	// htmlPiece is the style sheet, a tag, or the text between two tags. html/template escapes <, > and "
+	// everywhere else.
 	htmlPiece = regexp.MustCompile(`(?s)<style>.*?</style>|<[^>]*>|[^<]+`)
 	htmlValue = regexp.MustCompile(`"[^"]*"`)
 )
 
-// HTML is Text for the output of html/template. It redacts each text and each attribute alone and unescaped, because escaping
-// hides a secret from Text, and Text would take markup for a part of one.
+// HTML is Text for the output of html/template. It redacts each text and each attribute alone and unescaped, because
+// escaping hides a secret from Text, and Text would take markup for a part of one.
 func (r *Redactor) HTML(page string) []byte {
 	clean := func(escaped string) string {
 		text := html.UnescapeString(escaped)
@@ -53,7 +62,9 @@ func (r *Redactor) HTML(page string) []byte {
 		case strings.HasPrefix(piece, "<style>"):
 			return piece
 		case strings.HasPrefix(piece, "<"):
-			return htmlValue.ReplaceAllStringFunc(piece, func(v string) string { return `"` + clean(v[1:len(v)-1]) + `"` })
+			return htmlValue.ReplaceAllStringFunc(piece, func(v string) string {
+				return `"` + clean(v[1:len(v)-1]) + `"`
+			})
 		}
 		return clean(piece)
 	}))

@@ -80,8 +80,8 @@ func (r *Redactor) learnText(text string) {
 	}
 }
 
-// LearnStoreKeys makes each key in the credentials of a backup store known. They can differ from the values in the user's
-// Secret, which may have quotes around them or may be gone.
+// LearnStoreKeys makes each key in the credentials of a backup store known. They can differ from the values in the
+// user's Secret, which may have quotes around them or may be gone.
 func (r *Redactor) LearnStoreKeys(document []byte) {
 	var c backup.Credentials
 	if json.Unmarshal(document, &c) != nil {
@@ -112,7 +112,9 @@ const sensitive = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|
 
 var (
 	// A private key in PEM, also one whose line ends were escaped or cut off.
-	pemKey = regexp.MustCompile(`(?s)-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|\z)`)
+	pemKey = regexp.MustCompile(
+		`(?s)-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|\z)`,
+	)
 	// The same in base64: "-----BEGIN" begins so, whatever follows.
 	pemBase64 = regexp.MustCompile(`LS0tLS1CRUdJTi[A-Za-z0-9+/=_-]{20,}`)
 	ageKey    = regexp.MustCompile(`(?i)AGE-SECRET-KEY-[A-Z0-9-]+`)
@@ -120,7 +122,9 @@ var (
 	bearer    = regexp.MustCompile(`(?i)\b(bearer|basic|negotiate)\s+[A-Za-z0-9+/=._~-]{6,}`)
 	userinfo  = regexp.MustCompile(`://[^\s/@:"']*:[^\s/@"']+@`)
 	// T-SQL: PASSWORD = N'x''y', ENCRYPTION BY PASSWORD = 'x', SECRET = 'x', PASSWORD = 0x01… HASHED.
-	tsqlSecret = regexp.MustCompile(`(?is)\b(password|secret|identified\s+by)(\s*=?\s*)(N?'(?:''|[^'])*(?:'|\z)|0x[0-9a-f]+)`)
+	tsqlSecret = regexp.MustCompile(
+		`(?is)\b(password|secret|identified\s+by)(\s*=?\s*)(N?'(?:''|[^'])*(?:'|\z)|0x[0-9a-f]+)`,
+	)
 	// A password's hash as SQL Server keeps it: 70 bytes, of which the first is its version.
 	passwordHash = regexp.MustCompile(`(?:0x)?0[23]00[0-9A-Fa-f]{136}|A[gw][A-D][A-Za-z0-9+/]{91}==`)
 	// SQL Server's name for a value in braces: PWD={a;b}}c}.
@@ -132,15 +136,22 @@ var (
 	// <password>x</password>
 	element = regexp.MustCompile(`(?i)(<[\w:.-]*` + sensitive + `[\w:.-]*>)[^<]+`)
 	// The first line of a YAML block: password: |
-	block = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitive + `[\w.\-/]*["']?\s*:\s*[|>][-+0-9]*\s*$`)
+	block = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitive +
+		`[\w.\-/]*["']?\s*:\s*[|>][-+0-9]*\s*$`)
 	// key: value, key=value, "key":"value", key is value; the value quoted or to the next separator.
-	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitive + `[\w.\-/]*\\*["']?)([ \t]*(?:[:=]|=>|\bis\b)[ \t]*)("(?:[^"\\]|\\.)*"|\\+"[^"]*"|'(?:''|[^'])*'|[^\s,;}&"'\]]+)`)
+	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitive +
+		`[\w.\-/]*\\*["']?)([ \t]*(?:[:=]|=>|\bis\b)[ \t]*)("(?:[^"\\]|\\.)*"|\\+"[^"]*"|'(?:''|[^'])*'|[^\s,;}&"'\]]+)`)
 	// --password value, -P value.
-	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitive + `[\w-]*|-P))([ \t]+)([^\s"']+|"[^"]*"|'[^']*')`)
+	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitive +
+		`[\w-]*|-P))([ \t]+)([^\s"']+|"[^"]*"|'[^']*')`)
 	// A key that only names where the secret is.
-	reference = regexp.MustCompile(`(?i)(ref|refs|name|names|key_?name|namespace|policy|missing|expiration\w*|seconds|type|path|version|count|class|accesskeys|tokens?\s*left)\\*["']?$`)
+	reference = regexp.MustCompile(
+		`(?i)(ref|refs|name|names|key_?name|namespace|policy|missing|expiration\w*|seconds|type|path|version|count|class|accesskeys|tokens?\s*left)\\*["']?$`,
+	)
 	// Values that say nothing.
-	harmless = regexp.MustCompile(`^["']?(?:true|false|null|\{\}?|\[\]?|""|''|\d{1,4}|\[redacted\]|-|\?|<nil>|map\[)["']?$`)
+	harmless = regexp.MustCompile(
+		`^["']?(?:true|false|null|\{\}?|\[\]?|""|''|\d{1,4}|\[redacted\]|-|\?|<nil>|map\[)["']?$`,
+	)
 )
 
 // Text is the text without what is known or looks like a secret.
@@ -195,7 +206,8 @@ func redactPair(pair string) string {
 	if m == nil || reference.MatchString(m[1]) || harmless.MatchString(m[3]) {
 		return pair
 	}
-	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API server refuses a request.
+	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API
+	// server refuses a request.
 	if m[3]+"]" == mark || m[2]+m[3] == " is forbidden:" {
 		return pair
 	}
@@ -211,8 +223,12 @@ func redactPair(pair string) string {
 
 // plainVariables are those whose values a report needs and that hold no secret.
 func plainVariables() []string {
-	return []string{"POD_NAME", "POD_NAMESPACE", "POD_UID", "POD_IP", "NODE_NAME", "TZ", "ACCEPT_EULA", "MSSQL_PID", "MSSQL_TCP_PORT", "MSSQL_ENABLE_HADR",
-		"MSSQL_AGENT_ENABLED", "MSSQL_MEMORY_LIMIT_MB", "MSSQL_LCID", "MSSQL_COLLATION", "GOMAXPROCS", "GOMEMLIMIT", "OPERATOR_IMAGE"}
+	return []string{
+		"POD_NAME", "POD_NAMESPACE", "POD_UID", "POD_IP", "NODE_NAME", "TZ", "ACCEPT_EULA", "MSSQL_PID",
+		"MSSQL_TCP_PORT", "MSSQL_ENABLE_HADR",
+		"MSSQL_AGENT_ENABLED", "MSSQL_MEMORY_LIMIT_MB", "MSSQL_LCID", "MSSQL_COLLATION", "GOMAXPROCS", "GOMEMLIMIT",
+		"OPERATOR_IMAGE",
+	}
 }
 
 // Object takes out of an API object what may hold a secret by its place: data of
@@ -262,7 +278,10 @@ func annotations(v any) {
 	}
 	for key := range m {
 		domain, name, _ := strings.Cut(key, "/")
-		known := domain == "kubectl-mssql.io" || domain == "kubernetes.io" || strings.HasSuffix(domain, ".kubernetes.io") || strings.HasSuffix(domain, ".k8s.io")
+		known := domain == "kubectl-mssql.io" ||
+			domain == "kubernetes.io" ||
+			strings.HasSuffix(domain, ".kubernetes.io") ||
+			strings.HasSuffix(domain, ".k8s.io")
 		if !known || name == "last-applied-configuration" {
 			m[key] = mark
 		}

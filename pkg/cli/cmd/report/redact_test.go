@@ -14,12 +14,13 @@ func TestText_TakesOutWhatLooksLikeASecret(t *testing.T) {
 	const planted = "Hunter2!x9"
 	key := "-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIPlantedKeyMaterial0123456789\n-----END EC PRIVATE KEY-----"
 	for name, text := range map[string]string{
-		"an assignment":                  "MSSQL_SA_PASSWORD=" + planted,
-		"YAML":                           "saPassword: " + planted,
-		"quoted YAML":                    `sa-password: "` + planted + `"`,
-		"JSON":                           `{"level":"info","password":"` + planted + `","x":1}`,
-		"JSON inside JSON":               `{"last":"{\"password\":\"` + planted + `\"}"}`,
-		"a YAML block":                   "data:\n  password: |\n    " + planted + "\n\n    more " + planted + "\n  other: x",
+		"an assignment":    "MSSQL_SA_PASSWORD=" + planted,
+		"YAML":             "saPassword: " + planted,
+		"quoted YAML":      `sa-password: "` + planted + `"`,
+		"JSON":             `{"level":"info","password":"` + planted + `","x":1}`,
+		"JSON inside JSON": `{"last":"{\"password\":\"` + planted + `\"}"}`,
+		"a YAML block": "data:\n  password: |\n    " + planted + "\n\n    more " + planted +
+			"\n  other: x",
 		"a sentence":                     "the password is " + planted,
 		"a connection string":            "Server=a;User Id=sa;Password=" + planted + " with blanks;Encrypt=true",
 		"a connection string in braces":  "Server=a;PWD={" + planted + ";}}x};Encrypt=true",
@@ -46,7 +47,15 @@ func TestText_TakesOutWhatLooksLikeASecret(t *testing.T) {
 		"a private key in base64":        base64.StdEncoding.EncodeToString([]byte(key)),
 	} {
 		got := string((&Redactor{}).Text([]byte(text)))
-		for _, bad := range []string{planted, planted[:7], "MHcCAQ", "0200Ab", "0200ab", "with blanks", "LS0tLS1CRUdJTi"} {
+		for _, bad := range []string{
+			planted,
+			planted[:7],
+			"MHcCAQ",
+			"0200Ab",
+			"0200ab",
+			"with blanks",
+			"LS0tLS1CRUdJTi",
+		} {
 			if strings.Contains(got, bad) {
 				t.Errorf("%s: %q is left in %q", name, bad, got)
 			}
@@ -58,12 +67,20 @@ func TestText_LeavesWhatAReaderNeeds(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"saPasswordSecretRef:\n  name: demo-sa\n  key: SA_PASSWORD\n",
-		"volumes:\n- name: tls\n  secret:\n    defaultMode: 288\n    secretName: demo-0-tls\n- projected:\n    sources:\n    - serviceAccountToken:\n        expirationSeconds: 3607\n",
+		"volumes:\n- name: tls\n  secret:\n    defaultMode: 288\n    secretName: demo-0-tls\n- projected:\n" +
+			"    sources:\n    - serviceAccountToken:\n        expirationSeconds: 3607\n",
 		"imagePullSecrets:\n- name: mirror\n", "secretName: demo-tls", "reason: SecretMissing", "one pass took 3 ms",
-		"assigned: true", `{"signal":9,"design":"x"}`, "primary demo-0, epoch 7", "2026-08-22 08:15:17.50 spid9s Recovery is complete.",
-		"apiGroup: rbac.authorization.k8s.io", "automountServiceAccountToken: false", "Lease demo-primary", "https://example.com/a:b",
+		"assigned: true",
+		`{"signal":9,"design":"x"}`,
+		"primary demo-0, epoch 7",
+		"2026-08-22 08:15:17.50 spid9s Recovery is complete.",
+		"apiGroup: rbac.authorization.k8s.io",
+		"automountServiceAccountToken: false",
+		"Lease demo-primary",
+		"https://example.com/a:b",
 		"-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----",
-		`secrets is forbidden: User "a" cannot list`, `roles.rbac.authorization.k8s.io is forbidden: User "a" cannot list`,
+		`secrets is forbidden: User "a" cannot list`,
+		`roles.rbac.authorization.k8s.io is forbidden: User "a" cannot list`,
 		"password: [redacted] by an earlier pass",
 	} {
 		if got := string((&Redactor{}).Text([]byte(text))); got != text {
@@ -79,9 +96,13 @@ func TestLearn_FindsAKnownValueInEveryForm(t *testing.T) {
 	r.Learn([]byte(value + "\n"))
 	r.Learn([]byte("abc")) // too short to be looked for
 	for name, text := range map[string]string{
-		"plain":  value,
-		"base64": base64.StdEncoding.EncodeToString([]byte(value)), "base64 with its line end": base64.StdEncoding.EncodeToString([]byte(value + "\n")),
-		"in JSON": `p'a\"s}s]w/o\u0026r d+Ω`, "in a URL": "p%27a%22s%7Ds%5Dw%2Fo%26r+d%2B%CE%A9", "in T-SQL": `p''a"s}s]w/o&r d+Ω`, "in braces": `p'a"s}}s]w/o&r d+Ω`,
+		"plain":                    value,
+		"base64":                   base64.StdEncoding.EncodeToString([]byte(value)),
+		"base64 with its line end": base64.StdEncoding.EncodeToString([]byte(value + "\n")),
+		"in JSON":                  `p'a\"s}s]w/o\u0026r d+Ω`,
+		"in a URL":                 "p%27a%22s%7Ds%5Dw%2Fo%26r+d%2B%CE%A9",
+		"in T-SQL":                 `p''a"s}s]w/o&r d+Ω`,
+		"in braces":                `p'a"s}}s]w/o&r d+Ω`,
 	} {
 		if got := string(r.Text([]byte("before " + text + " after"))); got != "before [redacted] after" {
 			t.Errorf("%s: %q", name, got)
@@ -96,7 +117,9 @@ func TestLearn_FindsTheLinesOfAKey(t *testing.T) {
 	t.Parallel()
 	r := &Redactor{}
 	r.Learn([]byte("-----BEGIN X-----\nMHcCAQEEIPlantedKeyMaterial0123456789\n-----END X-----\n"))
-	if got := string(r.Text([]byte("line MHcCAQEEIPlantedKeyMaterial0123456789 alone"))); strings.Contains(got, "Planted") {
+	if got := string(r.Text([]byte(
+		"line MHcCAQEEIPlantedKeyMaterial0123456789 alone",
+	))); strings.Contains(got, "Planted") {
 		t.Error(got)
 	}
 }
@@ -141,7 +164,13 @@ spec:
 			t.Errorf("%q is gone:\n%s", good, out)
 		}
 	}
-	secret := &unstructured.Unstructured{Object: map[string]any{"kind": "Secret", "data": map[string]any{"a": "planted"}, "stringData": map[string]any{"b": "planted"}}}
+	secret := &unstructured.Unstructured{
+		Object: map[string]any{
+			"kind":       "Secret",
+			"data":       map[string]any{"a": "planted"},
+			"stringData": map[string]any{"b": "planted"},
+		},
+	}
 	(&Redactor{}).Object(secret)
 	if out, err := yaml.Marshal(secret.Object); err != nil || strings.Contains(string(out), "planted") {
 		t.Errorf("%v\n%s", err, out)

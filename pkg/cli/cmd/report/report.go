@@ -69,7 +69,9 @@ before you share it: it contains names of databases, hosts and people.`,
 	fl.StringVarP(&o.File, "file", "f", "", "Name of the archive, .tar.gz")
 	fl.StringVarP(&o.Dir, "dir", "o", "", "Write files to this directory instead of an archive")
 	fl.DurationVar(&o.Since, "since", 0, "Include only log lines newer than this; 0 for all")
-	fl.BoolVar(&o.ErrorLog, "errorlog", false, "Also include SQL Server's current and previous error log file, read as sa; the pods' logs have their lines too")
+	fl.BoolVar(&o.ErrorLog, "errorlog", false,
+		"Also include SQL Server's current and previous error log file, read as sa; "+
+			"the pods' logs have their lines too")
 	fl.DurationVar(&o.Timeout, "timeout", 3*time.Minute, "Time limit; what is missing by then is left out")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 	return cmd
@@ -114,16 +116,19 @@ func (o *Options) Run(ctx context.Context) error {
 		return exit.Errorf(exit.Interrupted, "", "interrupted; nothing was written")
 	}
 	if gathering.Err() != nil {
-		g.archive.Fail("gathering", fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
+		g.archive.Fail("gathering",
+			fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
 	}
 	g.finish(now)
 	path, err := o.write(g.archive, root)
 	if err != nil {
 		return err
 	}
-	report.Done("%d files collected; %d items could not be collected (errors.txt)", len(g.archive.Paths()), len(g.archive.Errors()))
+	report.Done("%d files collected; %d items could not be collected (errors.txt)",
+		len(g.archive.Paths()), len(g.archive.Errors()))
 	if !o.Quiet {
-		fmt.Fprintln(o.Streams.ErrOut, "Review it before you share it: it contains names of databases, hosts and people.")
+		fmt.Fprintln(o.Streams.ErrOut,
+			"Review it before you share it: it contains names of databases, hosts and people.")
 	}
 	_, err = fmt.Fprintln(o.Streams.Out, path)
 	return err

@@ -41,14 +41,21 @@ const (
 
 func forbiddenForms() []string {
 	var out []string
-	for _, s := range []string{plantedSA, plantedUnknown, plantedToken, plantedKeyLine, plantedKey, plantedOperator, plantedStore, plantedMACKey, plantedRecovery} {
+	for _, s := range []string{
+		plantedSA, plantedUnknown, plantedToken, plantedKeyLine, plantedKey, plantedOperator, plantedStore,
+		plantedMACKey, plantedRecovery,
+	} {
 		out = append(out, s, base64.StdEncoding.EncodeToString([]byte(s)))
 	}
 	return append(out, `Pl4nted\u0026SA'secret`, "Pl4nted&SA''secret", "Pl4nted%26SA%27secret", "Pl4nted", "pl4nted")
 }
 
 func labels() map[string]string {
-	return map[string]string{v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}
+	return map[string]string{
+		v1alpha1.LabelInstance:  "sales",
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+		v1alpha1.LabelName:      v1alpha1.AppName,
+	}
 }
 
 // fakeCluster has a group whose objects, logs and events are full of secrets.
@@ -65,57 +72,142 @@ func fakeCluster(t *testing.T) *clitest.API {
 		a.Add(t, u)
 	}
 	meta := func(name string) metav1.ObjectMeta {
-		return metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels(), Annotations: map[string]string{
-			"kubectl.kubernetes.io/last-applied-configuration": `{"env":[{"name":"X","value":"` + plantedUnknown + `"}]}`,
-			"example.com/note": "log in with " + plantedUnknown,
-		}}
+		return metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      name,
+			Labels:    labels(),
+			Annotations: map[string]string{
+				"kubectl.kubernetes.io/last-applied-configuration": `{"env":[{"name":"X","value":"` + plantedUnknown +
+					`"}]}`,
+				"example.com/note": "log in with " + plantedUnknown,
+			},
+		}
 	}
-	group := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"}, ObjectMeta: meta("sales")}
+	group := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+		ObjectMeta: meta("sales"),
+	}
 	group.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
-	group.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "PROXY", Value: "http://u:" + plantedUnknown + "@proxy"}, {Name: "PLAIN", Value: plantedUnknown}}
-	group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhaseBlocked, Reason: "nobody answers", PrimaryReplica: "sales-0",
-		History:    []v1alpha1.RoleChange{{Kind: "automatic", From: "sales-1", To: "sales-0", Cause: "password=" + plantedUnknown, Result: "done"}},
-		Conditions: []metav1.Condition{{Type: "Available", Status: metav1.ConditionFalse, Reason: "NoPrimary", Message: "login failed: Password=" + plantedUnknown + ";"}}}
-	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: meta("sales-0"),
+	group.Spec.AdditionalEnvVars = []corev1.EnvVar{
+		{Name: "PROXY", Value: "http://u:" + plantedUnknown + "@proxy"},
+		{Name: "PLAIN", Value: plantedUnknown},
+	}
+	group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{
+		Phase:          v1alpha1.PhaseBlocked,
+		Reason:         "nobody answers",
+		PrimaryReplica: "sales-0",
+		History: []v1alpha1.RoleChange{{
+			Kind:   "automatic",
+			From:   "sales-1",
+			To:     "sales-0",
+			Cause:  "password=" + plantedUnknown,
+			Result: "done",
+		}},
+		Conditions: []metav1.Condition{{
+			Type:    "Available",
+			Status:  metav1.ConditionFalse,
+			Reason:  "NoPrimary",
+			Message: "login failed: Password=" + plantedUnknown + ";",
+		}},
+	}
+	pod := &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: meta("sales-0"),
 		Spec: corev1.PodSpec{
 			InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName}},
-			Containers:     []corev1.Container{{Name: v1alpha1.ContainerName, Env: []corev1.EnvVar{{Name: "HARMLESS", Value: plantedUnknown}, {Name: "MSSQL_PID", Value: "Developer"}}, Args: []string{"--token=" + plantedUnknown}}},
+			Containers: []corev1.Container{{
+				Name: v1alpha1.ContainerName,
+				Env: []corev1.EnvVar{
+					{Name: "HARMLESS", Value: plantedUnknown},
+					{Name: "MSSQL_PID", Value: "Developer"},
+				},
+				Args: []string{"--token=" + plantedUnknown},
+			}},
 		},
-		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, RestartCount: 1, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		Status: corev1.PodStatus{
+			ContainerStatuses: []corev1.ContainerStatus{{
+				Name:         v1alpha1.ContainerName,
+				RestartCount: 1,
+				State:        corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+			}},
+		},
 	}
 	secret := func(name string, data map[string]string) *corev1.Secret {
-		s := &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: meta(name), Data: map[string][]byte{}}
+		s := &corev1.Secret{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+			ObjectMeta: meta(name),
+			Data:       map[string][]byte{},
+		}
 		for k, v := range data {
 			s.Data[k] = []byte(v)
 		}
 		return s
 	}
-	config := &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: meta("sales-config"),
-		Data: map[string]string{"mssql.conf": "[network]\ntcpport = 1433\n", "connection": "Server=x;User Id=sa;Password=" + plantedUnknown + ";Encrypt=true", "password": plantedUnknown + "\nand more " + plantedUnknown + "\n"}}
-	event := &corev1.Event{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Event"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "e1"},
-		Reason: "Failed", Message: "cannot use token " + plantedToken, InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "sales-0"}}
-	foreign := &corev1.Event{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Event"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "e2"},
-		Reason: "Failed", Message: "somebody else", InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "billing-0"}}
+	config := &corev1.ConfigMap{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: meta("sales-config"),
+		Data: map[string]string{
+			"mssql.conf": "[network]\ntcpport = 1433\n",
+			"connection": "Server=x;User Id=sa;Password=" + plantedUnknown + ";Encrypt=true",
+			"password":   plantedUnknown + "\nand more " + plantedUnknown + "\n",
+		},
+	}
+	event := &corev1.Event{
+		TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
+		ObjectMeta:     metav1.ObjectMeta{Namespace: "prod", Name: "e1"},
+		Reason:         "Failed",
+		Message:        "cannot use token " + plantedToken,
+		InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "sales-0"},
+	}
+	foreign := &corev1.Event{
+		TypeMeta:       metav1.TypeMeta{APIVersion: "v1", Kind: "Event"},
+		ObjectMeta:     metav1.ObjectMeta{Namespace: "prod", Name: "e2"},
+		Reason:         "Failed",
+		Message:        "somebody else",
+		InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "billing-0"},
+	}
 	database := func(name, server string) *v1alpha1.SQLServerDatabase {
-		d := &v1alpha1.SQLServerDatabase{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}}
+		d := &v1alpha1.SQLServerDatabase{
+			TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
+		}
 		d.Spec.ServerRef.Name = server
 		return d
 	}
-	refused := &corev1.Event{TypeMeta: event.TypeMeta, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "e3"},
-		Reason: "OnAnotherReplica", Message: "orders is on sales-1", InvolvedObject: corev1.ObjectReference{Kind: "SQLServerDatabase", Name: "orders"}}
-	for _, o := range []runtime.Object{group, pod, config, event, foreign, refused, database("orders", "sales"), database("invoices", "billing"),
-		secret("sales-sa", map[string]string{"SA_PASSWORD": plantedSA}), secret("sales-operator", map[string]string{"password": plantedOperator}),
-		secret("sales-backup", map[string]string{"store.json": `{"secretAccessKey":"` + plantedStore + `","manifestKey":"` + plantedMACKey + `"}`}),
+	refused := &corev1.Event{
+		TypeMeta:       event.TypeMeta,
+		ObjectMeta:     metav1.ObjectMeta{Namespace: "prod", Name: "e3"},
+		Reason:         "OnAnotherReplica",
+		Message:        "orders is on sales-1",
+		InvolvedObject: corev1.ObjectReference{Kind: "SQLServerDatabase", Name: "orders"},
+	}
+	for _, o := range []runtime.Object{
+		group,
+		pod,
+		config,
+		event,
+		foreign,
+		refused,
+		database("orders", "sales"),
+		database("invoices", "billing"),
+		secret("sales-sa", map[string]string{"SA_PASSWORD": plantedSA}),
+		secret("sales-operator", map[string]string{"password": plantedOperator}),
+		secret("sales-backup", map[string]string{
+			"store.json": `{"secretAccessKey":"` + plantedStore + `","manifestKey":"` + plantedMACKey + `"}`,
+		}),
 		secret("sales-recovery", map[string]string{"key": plantedRecovery}),
-		secret("sales-0-tls", map[string]string{"tls.key": plantedKey})} {
+		secret("sales-0-tls", map[string]string{"tls.key": plantedKey}),
+	} {
 		a.Add(t, o)
 	}
 	a.Log("sales-0", strings.Join([]string{
 		`2026-08-22T08:15:17Z {"level":"info","msg":"up","password":"` + plantedUnknown + `"}`,
 		"2026-08-22T08:15:18Z 2026-08-22 08:15:18.00 Logon Login failed for 'sa' with " + plantedSA,
 		"2026-08-22T08:15:19Z CREATE LOGIN x WITH PASSWORD = N'" + plantedUnknown + "'",
-		"2026-08-22T08:15:20Z base64 " + base64.StdEncoding.EncodeToString([]byte(plantedSA)), "2026-08-22T08:15:21Z " + plantedKeyLine,
-		"2026-08-22T08:15:22Z signed with " + plantedStore + " and " + plantedMACKey + ", opened with " + plantedRecovery,
+		"2026-08-22T08:15:20Z base64 " + base64.StdEncoding.EncodeToString([]byte(plantedSA)),
+		"2026-08-22T08:15:21Z " + plantedKeyLine,
+		"2026-08-22T08:15:22Z signed with " + plantedStore + " and " + plantedMACKey + ", opened with " +
+			plantedRecovery,
 		"2026-08-22T08:15:22Z operator " + plantedOperator, "2026-08-22T08:15:23Z Recovery is complete.",
 	}, "\n"))
 	return a
@@ -182,7 +274,10 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 		forbidden []string
 	}{
 		"with the right to read Secrets": {prepare: func(*clitest.API) {}, forbidden: forbiddenForms()},
-		"without it":                     {prepare: func(a *clitest.API) { a.Forbid("list", "secrets"); a.Forbid("get", "secrets") }, forbidden: looks},
+		"without it": {
+			prepare:   func(a *clitest.API) { a.Forbid("list", "secrets"); a.Forbid("get", "secrets") },
+			forbidden: looks,
+		},
 	} {
 		a := fakeCluster(t)
 		tc.prepare(a)
@@ -198,16 +293,22 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 				}
 			}
 		}
-		for _, want := range []string{"README.txt", "errors.txt", "history.txt", "dashboard.html", "events.txt", "status.json", "versions.json", "checks.json", "cluster/nodes.txt",
-			"resources/resource.yaml", "resources/pods.yaml", "resources/configmaps.yaml", "logs/sales-0/mssql.log", "operator/mssql-system/deployment.yaml"} {
+		for _, want := range []string{
+			"README.txt", "errors.txt", "history.txt", "dashboard.html", "events.txt", "status.json", "versions.json",
+			"checks.json", "cluster/nodes.txt",
+			"resources/resource.yaml", "resources/pods.yaml", "resources/configmaps.yaml", "logs/sales-0/mssql.log",
+			"operator/mssql-system/deployment.yaml",
+		} {
 			if _, has := all[want]; !has {
 				t.Errorf("%s: %s is missing", name, want)
 			}
 		}
-		if options := all["operator/mssql-system/settings.yaml"]; !strings.Contains(options, manifests.SettingsName) || strings.Contains(options, "grafana_dashboard") {
+		if options := all["operator/mssql-system/settings.yaml"]; !strings.Contains(options, manifests.SettingsName) ||
+			strings.Contains(options, "grafana_dashboard") {
 			t.Errorf("%s: the options of the installation are missing, or have the dashboards", name)
 		}
-		if declared := all["resources/sqlserverdatabases.yaml"]; !strings.Contains(declared, "orders") || strings.Contains(declared, "invoices") {
+		if declared := all["resources/sqlserverdatabases.yaml"]; !strings.Contains(declared, "orders") ||
+			strings.Contains(declared, "invoices") {
 			t.Errorf("%s: the declared databases are %q", name, declared)
 		}
 		if !strings.Contains(all["events.txt"], "orders is on sales-1") {
@@ -219,7 +320,8 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 		if strings.Contains(all["events.txt"], "somebody else") {
 			t.Errorf("%s: events of others are in it", name)
 		}
-		if !strings.Contains(all["resources/pods.yaml"], "Developer") || !strings.Contains(all["logs/sales-0/mssql.log"], "Recovery is complete.") {
+		if !strings.Contains(all["resources/pods.yaml"], "Developer") ||
+			!strings.Contains(all["logs/sales-0/mssql.log"], "Recovery is complete.") {
 			t.Errorf("%s: too much was taken out", name)
 		}
 		if w := a.Writes(); len(w) > 0 {
@@ -243,7 +345,9 @@ func TestReport_TellsKeysAndSizesOfSecretsButNotTheirContents(t *testing.T) {
 func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 	t.Parallel()
 	a := fakeCluster(t)
-	for _, r := range []string{"pods/log", "events", "nodes", "storageclasses", "secrets", "configmaps", "leases", "persistentvolumeclaims"} {
+	for _, r := range []string{
+		"pods/log", "events", "nodes", "storageclasses", "secrets", "configmaps", "leases", "persistentvolumeclaims",
+	} {
 		a.Forbid("list", r)
 		a.Forbid("get", r)
 	}
@@ -252,7 +356,15 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 		t.Fatal(err)
 	}
 	all := files(t, path)
-	for _, want := range []string{"log of sales-0/mssql:", "previous log of sales-0/mssql:", "events of namespace prod:", "nodes:", "storage classes:", "configmaps:", "Secrets of namespace prod"} {
+	for _, want := range []string{
+		"log of sales-0/mssql:",
+		"previous log of sales-0/mssql:",
+		"events of namespace prod:",
+		"nodes:",
+		"storage classes:",
+		"configmaps:",
+		"Secrets of namespace prod",
+	} {
 		if !strings.Contains(all["errors.txt"], want) {
 			t.Errorf("%q is not in errors.txt:\n%s", want, all["errors.txt"])
 		}
@@ -279,7 +391,16 @@ func TestReport_CanBeReadWithoutUs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Report of prod/sales", "phase Blocked: nobody answers", "Available=False", "pod sales-0:", "1 restarts", "operator in mssql-system:", "resources/resource.yaml", "logs/POD/CONTAINER.log"} {
+	for _, want := range []string{
+		"Report of prod/sales",
+		"phase Blocked: nobody answers",
+		"Available=False",
+		"pod sales-0:",
+		"1 restarts",
+		"operator in mssql-system:",
+		"resources/resource.yaml",
+		"logs/POD/CONTAINER.log",
+	} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("%q is not in the README:\n%s", want, text)
 		}

@@ -51,7 +51,13 @@ func (g *gatherer) servers(ctx context.Context) {
 	if g.facts.group == nil {
 		return
 	}
-	system := wiring.New(wiring.Options{Client: g.client, Reader: g.client, Clock: g.o.Factory.Clock(), Identity: "report", Dial: cluster.PodDialer(g.config)})
+	system := wiring.New(wiring.Options{
+		Client:   g.client,
+		Reader:   g.client,
+		Clock:    g.o.Factory.Clock(),
+		Identity: "report",
+		Dial:     cluster.PodDialer(g.config),
+	})
 	defer system.Close()
 	system.Observer.Timeout = patience
 	key := ag.Key{Namespace: g.namespace, Name: g.o.Name}
@@ -64,7 +70,8 @@ func (g *gatherer) servers(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, replica := range r.Snapshot.Replicas {
 		if replica.Local.Reach != ag.ReachOK {
-			g.archive.Fail("server of "+replica.Name, fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
+			g.archive.Fail("server of "+replica.Name,
+				fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
 		}
 		if replica.Pod.IP == "" {
 			continue
@@ -87,13 +94,14 @@ func orUnknown(e *ag.Error) error {
 
 // decision is what the rules make of the look, for people and as a test of the rules.
 func (g *gatherer) decision(r agops.Report) {
-	g.addJSON("decision/seen.json", "the input of the operator's rules: snapshot, record of the Lease, policy, memory", struct {
-		Snapshot  ag.Snapshot  `json:"snapshot"`
-		Authority ag.Authority `json:"authority"`
-		NoProof   string       `json:"noProof"`
-		Policy    ag.Policy    `json:"policy"`
-		Memory    ag.Memory    `json:"memory"`
-	}{Snapshot: r.Snapshot, Authority: r.Authority, NoProof: r.NoProof, Policy: r.Policy, Memory: r.Memory})
+	g.addJSON("decision/seen.json", "the input of the operator's rules: snapshot, record of the Lease, policy, memory",
+		struct {
+			Snapshot  ag.Snapshot  `json:"snapshot"`
+			Authority ag.Authority `json:"authority"`
+			NoProof   string       `json:"noProof"`
+			Policy    ag.Policy    `json:"policy"`
+			Memory    ag.Memory    `json:"memory"`
+		}{Snapshot: r.Snapshot, Authority: r.Authority, NoProof: r.NoProof, Policy: r.Policy, Memory: r.Memory})
 	if !r.Memory.Initialized {
 		return
 	}
@@ -101,10 +109,18 @@ func (g *gatherer) decision(r agops.Report) {
 	g.mu.Lock()
 	g.verdict = verdict
 	g.mu.Unlock()
-	g.archive.Add("decision/decision.txt", "the current decision of the rules, and which replica they would promote", []byte(verdict))
+	g.archive.Add("decision/decision.txt", "the current decision of the rules, and which replica they would promote",
+		[]byte(verdict))
 	text, err := scenario.Format(scenario.Captured{
 		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.o.Name, humanize.RFC3339(r.Now)),
-		Input: decide.Input{Now: r.Now, Observer: "look", Authority: r.Authority, Snapshot: r.Snapshot, Policy: r.Policy, Memory: r.Memory},
+		Input: decide.Input{
+			Now:       r.Now,
+			Observer:  "look",
+			Authority: r.Authority,
+			Snapshot:  r.Snapshot,
+			Policy:    r.Policy,
+			Memory:    r.Memory,
+		},
 	})
 	if err != nil {
 		g.archive.Fail("decision/scenario.txt", err)
@@ -137,7 +153,8 @@ func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, gr
 			break
 		}
 	}
-	g.archive.Add("queries/"+replica.Name+".txt", "what the server of "+replica.Name+" reports about itself and the group", []byte(b.String()))
+	g.archive.Add("queries/"+replica.Name+".txt",
+		"what the server of "+replica.Name+" reports about itself and the group", []byte(b.String()))
 }
 
 // writeResult writes one result set, a value a line: some are long.
@@ -175,7 +192,10 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 	name, key := spec.SAPasswordSecret(g.o.Name)
 	var secret corev1.Secret
 	if err := g.client.Get(ctx, types.NamespacedName{Namespace: g.namespace, Name: name}, &secret); err != nil {
-		g.archive.Fail("error log files", fmt.Errorf("%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started", err, v1alpha1.ContainerName))
+		g.archive.Fail("error log files", fmt.Errorf(
+			"%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started",
+			err, v1alpha1.ContainerName,
+		))
 		return
 	}
 	password := textfile.SharedPassword(secret.Data[key])
@@ -204,7 +224,10 @@ func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, pas
 	}
 	defer t.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: patience}
-	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return password, nil }})
+	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
+		User:     "sa",
+		Password: func(context.Context) (string, error) { return password, nil },
+	})
 	if err != nil {
 		return fmt.Errorf("log in as sa: %w", err)
 	}
@@ -217,7 +240,13 @@ func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, pas
 		var b strings.Builder
 		for _, r := range results {
 			for _, row := range r.All() {
-				fmt.Fprintf(&b, "%s %s %s\n", row.Time("LogDate").Format("2006-01-02 15:04:05.00"), row.Text("ProcessInfo"), row.Text("Text"))
+				fmt.Fprintf(
+					&b,
+					"%s %s %s\n",
+					row.Time("LogDate").Format("2006-01-02 15:04:05.00"),
+					row.Text("ProcessInfo"),
+					row.Text("Text"),
+				)
 			}
 		}
 		g.archive.Add("errorlog/"+replica+"/"+file, "", []byte(b.String()))

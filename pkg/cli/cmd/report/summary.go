@@ -32,7 +32,8 @@ func (g *gatherer) history() string {
 		if !h.CompletedAt.IsZero() {
 			took = fmt.Sprintf(", %s", h.CompletedAt.Sub(h.StartedAt.Time))
 		}
-		fmt.Fprintf(&b, "%s %s %s -> %s: %s%s\n  cause: %s\n", humanize.RFC3339(h.StartedAt.Time), h.Kind, h.From, h.To, h.Result, took, h.Cause)
+		fmt.Fprintf(&b, "%s %s %s -> %s: %s%s\n  cause: %s\n",
+			humanize.RFC3339(h.StartedAt.Time), h.Kind, h.From, h.To, h.Result, took, h.Cause)
 		for _, s := range h.Timeline {
 			fmt.Fprintf(&b, "  %s %s\n", humanize.RFC3339(s.At.Time), s.What)
 		}
@@ -42,7 +43,8 @@ func (g *gatherer) history() string {
 
 func (g *gatherer) readme(now time.Time, errs []string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Report of %s/%s, created at %s by kubectl-mssql %s\n\n", g.namespace, g.o.Name, humanize.RFC3339(now), version.Get().Version)
+	fmt.Fprintf(&b, "Report of %s/%s, created at %s by kubectl-mssql %s\n\n",
+		g.namespace, g.o.Name, humanize.RFC3339(now), version.Get().Version)
 	b.WriteString("Summary\n")
 	g.summary(&b)
 	for _, i := range g.facts.operators {
@@ -70,13 +72,16 @@ func (g *gatherer) readme(now time.Time, errs []string) string {
 		}
 	}
 	b.WriteString("\nFiles\n" + g.archive.Index())
-	b.WriteString("  logs/POD/CONTAINER.log             SQL Server and its instance manager; .previous.log is the previous run\n")
+	b.WriteString("  logs/POD/CONTAINER.log             SQL Server and its instance manager; " +
+		".previous.log is the previous run\n")
 	b.WriteString("  operator/NAMESPACE/logs/           the controllers\n")
 	if g.o.ErrorLog {
 		b.WriteString("  errorlog/REPLICA/                  SQL Server's own error logs\n")
 	}
-	fmt.Fprintf(&b, "\nMissing\n  %d items could not be collected%s\n", len(errs), map[bool]string{true: "; errors.txt lists them with the reason", false: ""}[len(errs) > 0])
-	b.WriteString("  " + mark + " stands for contents of Secrets, passwords, tokens, private keys, values of environment\n" +
+	fmt.Fprintf(&b, "\nMissing\n  %d items could not be collected%s\n",
+		len(errs), map[bool]string{true: "; errors.txt lists them with the reason", false: ""}[len(errs) > 0])
+	b.WriteString("  " + mark +
+		" stands for contents of Secrets, passwords, tokens, private keys, values of environment\n" +
 		"  variables, annotations of other tools, and everything that looks like one of these.\n" +
 		"  Names of databases, hosts, people and addresses are in it. Times are UTC.\n")
 	return b.String()
@@ -86,18 +91,24 @@ func (g *gatherer) summary(b *strings.Builder) {
 	switch {
 	case g.facts.group != nil:
 		st := &g.facts.group.Status
-		fmt.Fprintf(b, "  availability group, phase %s: %s\n  primary %s, ready %s, safe targets %s, SQL Server %s\n", st.Phase, st.Reason, cmp.Or(st.PrimaryReplica, "-"), cmp.Or(st.ReadyReplicas, "-"), cmp.Or(st.SafeTargets, "-"), cmp.Or(st.Version, "-"))
+		fmt.Fprintf(b, "  availability group, phase %s: %s\n  primary %s, ready %s, safe targets %s, SQL Server %s\n",
+			st.Phase, st.Reason, cmp.Or(st.PrimaryReplica, "-"), cmp.Or(st.ReadyReplicas, "-"),
+			cmp.Or(st.SafeTargets, "-"), cmp.Or(st.Version, "-"))
 		for _, c := range st.Conditions {
-			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n", c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
+			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n",
+				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
 		for _, r := range st.ReplicaStatuses {
-			fmt.Fprintf(b, "  replica %s: role %s, %s, promoted now: %v %s\n", r.Name, cmp.Or(r.Role, "-"), cmp.Or(r.State, "-"), r.FailoverReady, r.FailoverRefusal)
+			fmt.Fprintf(b, "  replica %s: role %s, %s, promoted now: %v %s\n",
+				r.Name, cmp.Or(r.Role, "-"), cmp.Or(r.State, "-"), r.FailoverReady, r.FailoverRefusal)
 		}
 	case g.facts.instance != nil:
 		st := &g.facts.instance.Status
-		fmt.Fprintf(b, "  instance, phase %s: %s\n  SQL Server %s at %s\n", st.Phase, st.Reason, cmp.Or(st.Version, "-"), cmp.Or(st.Endpoint, "-"))
+		fmt.Fprintf(b, "  instance, phase %s: %s\n  SQL Server %s at %s\n",
+			st.Phase, st.Reason, cmp.Or(st.Version, "-"), cmp.Or(st.Endpoint, "-"))
 		for _, c := range st.Conditions {
-			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n", c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
+			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n",
+				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
 	default:
 		b.WriteString("  the resource could not be read; see errors.txt\n")

@@ -30,19 +30,24 @@ func (c claim) className() string {
 	return *c.class
 }
 
-// claims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the spec for
-// those that the status does not show.
+// claims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the
+// spec for those that the status does not show.
 func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _ error) {
 	var list corev1.PersistentVolumeClaimList
-	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
+	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance: o.Name,
+	}); err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 	for _, s := range shown(o.Group, o.Instance, v.Kind) {
 		c := claim{requested: v.Size, class: v.StorageClassName}
 		capacity := resource.Quantity{}
-		if i := slices.IndexFunc(list.Items, func(c corev1.PersistentVolumeClaim) bool { return c.Name == v.Kind.ClaimName(s.replica) }); i >= 0 {
+		if i := slices.IndexFunc(list.Items, func(c corev1.PersistentVolumeClaim) bool {
+			return c.Name == v.Kind.ClaimName(s.replica)
+		}); i >= 0 {
 			pvc := &list.Items[i]
-			c.requested, capacity, c.class = *pvc.Spec.Resources.Requests.Storage(), *pvc.Status.Capacity.Storage(), pvc.Spec.StorageClassName
+			c.requested, capacity, c.class = *pvc.Spec.Resources.Requests.Storage(), *pvc.Status.Capacity.Storage(),
+				pvc.Spec.StorageClassName
 		} else if q, err := resource.ParseQuantity(s.Requested); err == nil {
 			c.requested, capacity = q, s.capacity()
 		}
@@ -72,7 +77,11 @@ func (s shownVolume) capacity() resource.Quantity {
 }
 
 // shown returns the volumes of one kind of an instance or, if that is nil, of a group.
-func shown(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1.SQLServerInstance, kind v1alpha1.VolumeKind) (all []shownVolume) {
+func shown(
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	i *v1alpha1.SQLServerInstance,
+	kind v1alpha1.VolumeKind,
+) (all []shownVolume) {
 	add := func(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
 		s := shownVolume{replica: replica}
 		if at := slices.IndexFunc(others, func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == kind }); at >= 0 {
@@ -100,7 +109,10 @@ func shown(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1.SQLServerInstance
 }
 
 // expansions describes how far the volumes are: a sentence for each that has its size, and one for all others, or "".
-func (o *Options) expansions(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1.SQLServerInstance) (done []string, pending string) {
+func (o *Options) expansions(
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	i *v1alpha1.SQLServerInstance,
+) (done []string, pending string) {
 	var texts []string
 	waiting := map[string][]string{} // volumes by what they wait for
 	for _, w := range o.volumes {

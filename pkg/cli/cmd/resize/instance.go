@@ -29,7 +29,8 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	grows := o.storageDiffers(&i.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.instanceReached(i) {
-			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n", o.Streams.Mark(iostreams.MarkOK))
+			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
+				o.Streams.Mark(iostreams.MarkOK))
 			return o.followInstance(ctx, r)
 		}
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
@@ -37,7 +38,11 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		r.Message = "no change needed"
 		return nil
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.wish()), Level: change.Outage, Word: i.Name}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.wish()),
+		Level: change.Outage,
+		Word:  i.Name,
+	}
 	if grows {
 		if err := o.judgeStorage(ctx, p, &i.Spec.ServerSpec, ""); err != nil {
 			return err
@@ -72,7 +77,10 @@ func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
 		return true
 	}
 	c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange)
-	return c != nil && c.Status == metav1.ConditionFalse && c.ObservedGeneration == i.Generation && i.Status.Phase == v1alpha1.PhaseRunning
+	return c != nil &&
+		c.Status == metav1.ConditionFalse &&
+		c.ObservedGeneration == i.Generation &&
+		i.Status.Phase == v1alpha1.PhaseRunning
 }
 
 func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
@@ -85,7 +93,8 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 			return false, nil
 		}
 		_, pending := o.expansions(nil, i)
-		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil && pending != "" {
+		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil &&
+			pending != "" {
 			if err := o.unsupported(*c, i.Generation); err != nil {
 				return false, err
 			}

@@ -17,9 +17,17 @@ import (
 )
 
 // judge is the safety gate and the plan.
-func (o *Options) judge(ctx context.Context, want *v1alpha1.SQLServerAvailabilityGroup, rolls, grows bool) (*change.Plan, error) {
+func (o *Options) judge(
+	ctx context.Context,
+	want *v1alpha1.SQLServerAvailabilityGroup,
+	rolls, grows bool,
+) (*change.Plan, error) {
 	g := o.Group
-	p := &change.Plan{Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.wish()), Level: change.Outage, Word: g.Name}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.wish()),
+		Level: change.Outage,
+		Word:  g.Name,
+	}
 	if grows {
 		if err := o.judgeStorage(ctx, p, &g.Spec.ServerSpec, " of every replica"); err != nil {
 			return nil, err
@@ -39,16 +47,19 @@ func (o *Options) judge(ctx context.Context, want *v1alpha1.SQLServerAvailabilit
 func (o *Options) expandable(ctx context.Context, name *string) (text string, checked bool, err error) {
 	var classes []storagev1.StorageClass
 	if name != nil && *name == "" {
-		return "", false, exit.Errorf(exit.Refused, "", "cannot resize: the PVCs have no StorageClass that can expand them")
+		return "", false, exit.Errorf(exit.Refused, "",
+			"cannot resize: the PVCs have no StorageClass that can expand them")
 	}
 	if name != nil {
 		var class storagev1.StorageClass
 		err := o.Client.Get(ctx, client.ObjectKey{Name: *name}, &class)
 		switch {
 		case apierrors.IsNotFound(err):
-			return "", false, exit.Errorf(exit.Refused, o.Factory.Program().Kubectl("get storageclass"), "cannot resize: StorageClass %s no longer exists", *name)
+			return "", false, exit.Errorf(exit.Refused, o.Factory.Program().Kubectl("get storageclass"),
+				"cannot resize: StorageClass %s no longer exists", *name)
 		case apierrors.IsForbidden(err):
-			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it", false, nil
+			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it",
+				false, nil
 		case err != nil:
 			return "", false, fmt.Errorf("read StorageClass %s: %w", *name, err)
 		}
@@ -70,7 +81,9 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 	}
 	class := classes[0]
 	if class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion {
-		return "", false, exit.Errorf(exit.Refused, "if its CSI driver supports expansion, allow it: "+o.Factory.Program().Kubectl(`patch storageclass %s -p '{"allowVolumeExpansion":true}'`, class.Name),
+		return "", false, exit.Errorf(exit.Refused,
+			"if its CSI driver supports expansion, allow it: "+
+				o.Factory.Program().Kubectl(`patch storageclass %s -p '{"allowVolumeExpansion":true}'`, class.Name),
 			"cannot resize: StorageClass %s does not set allowVolumeExpansion", class.Name)
 	}
 	return "StorageClass " + class.Name + " allows expansion", true, nil
@@ -92,9 +105,12 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 		p.Add("effect", "there is no primary: pods are replaced as soon as there is one")
 	case g.RestartsInPlace(primary) != "":
 		o.AddMove(ctx, p, false)
-		p.Add("waits", "primary %s is not replaced before you move the primary or run %s", primary, o.Command("restart", g.Name, primary))
+		p.Add("waits", "primary %s is not replaced before you move the primary or run %s",
+			primary, o.Command("restart", g.Name, primary))
 	case len(change.Judge(g, primary).Successors) == 0:
-		p.Add("effect", "secondaries first; primary %s is replaced when a replica can take over without data loss; now none can", primary)
+		p.Add("effect",
+			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
+			primary)
 		o.AddLeftBehind(p)
 	default:
 		o.AddMove(ctx, p, false)
@@ -122,7 +138,8 @@ func (o *Options) memoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
 		return
 	}
 	if fixed, ok := want.MSSQLConf["memory.memorylimitmb"]; ok {
-		p.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change", o.memory.String(), fixed)
+		p.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change",
+			o.memory.String(), fixed)
 		return
 	}
 	p.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), want.MemoryLimitMB())

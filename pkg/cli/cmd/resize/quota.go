@@ -22,12 +22,15 @@ func addDemand(demand change.Demand, claims []claim, size resource.Quantity) (gr
 	return grows
 }
 
-// judgeQuota refuses a demand that exceeds a quota of the namespace. Otherwise some volumes would grow, and the others not.
+// judgeQuota refuses a demand that exceeds a quota of the namespace. Otherwise some volumes would grow,
+// and the others not.
 func (o *Options) judgeQuota(ctx context.Context, p *change.Plan, demand change.Demand) error {
 	s, err := o.Shortage(ctx, p, demand)
 	if s == nil {
 		return err
 	}
-	return exit.Errorf(exit.Refused, fmt.Sprintf("ask for less, or have %s of that quota raised to %s", s.Name, &s.Total),
-		"cannot resize: the volumes need %s more, and ResourceQuota %s allows %s, of which %s are used", &s.Need, s.Quota, &s.Hard, &s.Used)
+	return exit.Errorf(exit.Refused,
+		fmt.Sprintf("ask for less, or have %s of that quota raised to %s", s.Name, &s.Total),
+		"cannot resize: the volumes need %s more, and ResourceQuota %s allows %s, of which %s are used",
+		&s.Need, s.Quota, &s.Hard, &s.Used)
 }

@@ -93,7 +93,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	grows := o.storageDiffers(&o.Group.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.reached(o.Group) {
-			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n", o.Streams.Mark(iostreams.MarkOK))
+			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
+				o.Streams.Mark(iostreams.MarkOK))
 			return o.follow(ctx, r)
 		}
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
@@ -141,7 +142,8 @@ func (o *Options) parse() (err error) {
 		}
 		q, err := resource.ParseQuantity(x.text)
 		if err != nil || q.Sign() <= 0 {
-			return exit.Errorf(exit.Usage, "write it as --memory 8Gi or --cpu 2", "--%s must be a quantity above zero, got %q", x.flag, x.text)
+			return exit.Errorf(exit.Usage, "write it as --memory 8Gi or --cpu 2",
+				"--%s must be a quantity above zero, got %q", x.flag, x.text)
 		}
 		*x.to = &q
 	}
@@ -149,7 +151,8 @@ func (o *Options) parse() (err error) {
 		return exit.Errorf(exit.Usage, "use --storage, --cpu or --memory", "nothing to change")
 	}
 	if o.memory != nil && o.memory.Cmp(minMemory()) < 0 {
-		return exit.Errorf(exit.Refused, "use at least --memory 2000Mi", "SQL Server does not start with less than 2000 MB of memory, --memory is %s", o.Memory)
+		return exit.Errorf(exit.Refused, "use at least --memory 2000Mi",
+			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", o.Memory)
 	}
 	return nil
 }
@@ -271,6 +274,7 @@ func (o *Options) unsupported(c metav1.Condition, generation int64) error {
 	if c.Reason != v1alpha1.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
 		return nil
 	}
-	return exit.Errorf(exit.Refused, fmt.Sprintf("%s explain %s", o.Factory.Name(), v1alpha1.ReasonExpansionUnsupported),
+	return exit.Errorf(exit.Refused,
+		fmt.Sprintf("%s explain %s", o.Factory.Name(), v1alpha1.ReasonExpansionUnsupported),
 		"cannot resize: %s. The spec has the new size, and the operator continues when the cause is gone", c.Message)
 }

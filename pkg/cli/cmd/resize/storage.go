@@ -70,7 +70,8 @@ func (o *Options) storagePatch() map[string]any {
 
 // changes reports whether a wish asks for something else than the volume has in the spec.
 func changes(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
-	return w.Size != nil && v.Size.Cmp(*w.Size) != 0, w.MaxSize != nil && (v.MaxSize == nil || v.MaxSize.Cmp(*w.MaxSize) != 0)
+	return w.Size != nil && v.Size.Cmp(*w.Size) != 0, w.MaxSize != nil &&
+		(v.MaxSize == nil || v.MaxSize.Cmp(*w.MaxSize) != 0)
 }
 
 func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
@@ -136,15 +137,17 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alph
 	if !grows {
 		return nil
 	}
-	p.Add("effect", "no downtime if the CSI driver expands volumes online; otherwise pods are restarted one at a time; "+
-		"if the driver rejects the request, its error is shown")
+	p.Add("effect",
+		"no downtime if the CSI driver expands volumes online; otherwise pods are restarted one at a time; "+
+			"if the driver rejects the request, its error is shown")
 	return o.judgeQuota(ctx, p, more)
 }
 
 // addGrowth says what a new limit of automatic growth does.
 func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) {
 	if has := smallest(claims); has.Cmp(*v.MaxSize) >= 0 {
-		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s", whose, &has, v.MaxSize)
+		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
+			whose, &has, v.MaxSize)
 		return
 	}
 	p.Add("growth", "%s is expanded automatically up to %s", whose, v.MaxSize)

@@ -20,21 +20,26 @@ func (o *Options) windowLine(i *v1alpha1.SQLServerInstance) (string, error) {
 	all, err := cron.ParseWindows(spec.Schedule, i.Spec.Timezone, spec.Duration())
 	switch now := o.Now().Time; {
 	case err != nil && (o.cpu != nil || o.memory != nil):
-		return "", exit.Errorf(exit.Refused, "correct or remove spec.restartWindow", "cannot resize %s, because its restart window never opens: %v", i.Name, err)
+		return "", exit.Errorf(exit.Refused, "correct or remove spec.restartWindow",
+			"cannot resize %s, because its restart window never opens: %v", i.Name, err)
 	case err != nil:
 		return "a restart waits until you correct spec.restartWindow, or run: " + restart, nil //nolint:nilerr // the plan says it
 	case all.At(now).Open(now) || i.Status.Phase != v1alpha1.PhaseRunning:
 		return "", nil
 	default:
-		return "a restart waits for the window that opens at " + humanize.RFC3339(all.At(now).Start) + ". To restart earlier: " + restart, nil
+		return "a restart waits for the window that opens at " + humanize.RFC3339(all.At(now).Start) +
+			". To restart earlier: " + restart, nil
 	}
 }
 
-// scheduled returns the condition that says so if all that is left of the change waits for the restart window, and otherwise nil.
+// scheduled returns the condition that says so if all that is left of the change waits for the restart
+// window, and otherwise nil.
 func scheduled(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
 	for _, kind := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
 		c := meta.FindStatusCondition(i.Status.Conditions, kind)
-		if c != nil && c.Reason == v1alpha1.ReasonRestartScheduled && (!expanding || kind == v1alpha1.ConditionStorageResizing) {
+		if c != nil &&
+			c.Reason == v1alpha1.ReasonRestartScheduled &&
+			(!expanding || kind == v1alpha1.ConditionStorageResizing) {
 			return c
 		}
 	}

@@ -16,16 +16,26 @@ import (
 func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	i := o.Instance
 	if o.Target != "" && o.Target != i.ReplicaName() {
-		return exit.Errorf(exit.NotFound, "leave out the second argument", "%s is an instance, and its only server is %s", i.Name, i.ReplicaName())
+		return exit.Errorf(exit.NotFound, "leave out the second argument",
+			"%s is an instance, and its only server is %s", i.Name, i.ReplicaName())
 	}
 	r.Order = []string{i.ReplicaName()}
 	id := ""
-	if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil && q.Kind == v1alpha1.RequestRestart &&
-		i.Status.LastRequest != nil && i.Status.LastRequest.ID == q.ID && i.Status.LastRequest.Result == v1alpha1.RequestRunning {
+	if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil &&
+		q != nil &&
+		q.Kind == v1alpha1.RequestRestart &&
+		i.Status.LastRequest != nil &&
+		i.Status.LastRequest.ID == q.ID &&
+		i.Status.LastRequest.Result == v1alpha1.RequestRunning {
 		id = q.ID
 	}
 	if id == "" {
-		if err := o.Intend(ctx, running.Change{Kind: running.Restart, Replicas: r.Order, Request: true, Overrides: true}); err != nil {
+		if err := o.Intend(ctx, running.Change{
+			Kind:      running.Restart,
+			Replicas:  r.Order,
+			Request:   true,
+			Overrides: true,
+		}); err != nil {
 			return err
 		}
 		p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s", i.Namespace, i.Name), Level: change.Outage, Word: i.Name}
@@ -67,7 +77,8 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 
 // instanceStep returns why the operator keeps the old pod, or else the state of the server.
 func instanceStep(i *v1alpha1.SQLServerInstance) string {
-	if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil && c.Reason == v1alpha1.ReasonRolloutWaits {
+	if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
+		c.Reason == v1alpha1.ReasonRolloutWaits {
 		return c.Message
 	}
 	return i.Status.Reason

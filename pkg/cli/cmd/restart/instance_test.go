@@ -10,10 +10,18 @@ import (
 
 func TestInstanceStep_NamesWhatTheRestartWaitsFor(t *testing.T) {
 	t.Parallel()
-	for reason, want := range map[string]string{v1alpha1.ReasonRolloutWaits: "its volume is being deleted", v1alpha1.ReasonRolloutInProgress: "starting"} {
+	for reason, want := range map[string]string{
+		v1alpha1.ReasonRolloutWaits:      "its volume is being deleted",
+		v1alpha1.ReasonRolloutInProgress: "starting",
+	} {
 		i := &v1alpha1.SQLServerInstance{}
 		i.Status.Reason = "starting"
-		i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: reason, Message: "its volume is being deleted"}}
+		i.Status.Conditions = []metav1.Condition{{
+			Type:    v1alpha1.ConditionRollingChange,
+			Status:  metav1.ConditionTrue,
+			Reason:  reason,
+			Message: "its volume is being deleted",
+		}}
 		if got := instanceStep(i); got != want {
 			t.Errorf("%s: %q, want %q", reason, got, want)
 		}

@@ -10,9 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// pulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the resource, for kubectl.
+// pulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the
+// resource, for kubectl.
 func (o *Options) pulls(ctx context.Context, t *change.Trail, kind string, resource client.Object) error {
-	switch failure, verdict := o.images.See(imagepull.ServerPods(ctx, o.Client, resource), o.Factory.Clock().Now()); verdict {
+	switch failure, verdict := o.images.See(
+		imagepull.ServerPods(ctx, o.Client, resource), o.Factory.Clock().Now(),
+	); verdict {
 	case imagepull.Hopeless:
 		remedy := failure.ForServer(o.Factory.Program(), kind+"/"+resource.GetName())
 		return exit.With(exit.Timeout, "the operator continues the restart once the pod runs; "+remedy, failure)

@@ -54,7 +54,9 @@ continues if this command, or the operator itself, is interrupted.`,
 			if len(args) == 2 {
 				o.Target = args[1]
 				if o.Target == "" { // it would mean all of them
-					return exit.Errorf(exit.Usage, "check the variable that it comes from, or leave it out to restart all replicas", "the name of the replica is empty")
+					return exit.Errorf(exit.Usage,
+						"check the variable that it comes from, or leave it out to restart all replicas",
+						"the name of the replica is empty")
 				}
 			}
 			return o.Run(cmd.Context())
@@ -85,7 +87,9 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 	r.From, r.Order = o.Group.Status.PrimaryReplica, o.order()
-	pending, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target })
+	pending, err := o.Attach(func(p *v1alpha1.Request) bool {
+		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
+	})
 	if err != nil {
 		return err
 	}
@@ -116,7 +120,12 @@ func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (
 	losesFiles := o.AddLossOfFiles(p, "restart")
 
 	return o.Send(r, p, func() v1alpha1.Request {
-		q := o.Seen(ctx, v1alpha1.Request{ID: change.NewID("re"), Kind: v1alpha1.RequestRestart, Target: o.Target, Upgrade: o.upgrade})
+		q := o.Seen(ctx, v1alpha1.Request{
+			ID:      change.NewID("re"),
+			Kind:    v1alpha1.RequestRestart,
+			Target:  o.Target,
+			Upgrade: o.upgrade,
+		})
 		q.AllowDataLoss = losesFiles
 		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
 		return q
@@ -177,7 +186,8 @@ func (o *Options) refuse(ctx context.Context) error {
 	}
 	for _, s := range g.Status.ReplicaStatuses {
 		if s.Fenced && (o.Target == "" || o.Target == s.Name) {
-			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, s.Name), "cannot restart %s: it is fenced, and its SQL Server is kept stopped", s.Name)
+			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, s.Name),
+				"cannot restart %s: it is fenced, and its SQL Server is kept stopped", s.Name)
 		}
 	}
 	intent := running.Change{Kind: running.Restart}
@@ -189,10 +199,16 @@ func (o *Options) refuse(ctx context.Context) error {
 	}
 	p := g.Status.PrimaryReplica
 	if o.Target == "" && p == "" {
-		return exit.Errorf(exit.Refused, status+"; you can restart a single replica by name", "cannot restart all replicas: there is no primary")
+		return exit.Errorf(exit.Refused, status+"; you can restart a single replica by name",
+			"cannot restart all replicas: there is no primary")
 	}
-	if (o.Target == "" || o.Target == p) && p != "" && change.DataReplicas(g) > 1 && g.RestartsInPlace(p) == "" && len(change.Judge(g, p).Successors) == 0 {
-		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
+	if (o.Target == "" || o.Target == p) &&
+		p != "" &&
+		change.DataReplicas(g) > 1 &&
+		g.RestartsInPlace(p) == "" &&
+		len(change.Judge(g, p).Successors) == 0 {
+		return exit.Errorf(exit.Refused,
+			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot restart primary %s: no replica can take over without data loss: %s", p, refusals(g))
 	}
 	return nil
@@ -202,7 +218,8 @@ func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	const mostNamed = 3
 	var out []string
 	for _, d := range g.Status.OutsideDatabases {
-		if d.Reason == v1alpha1.ReasonJoining && len(d.Replicas) == 0 { // one that is still outside the group prevents no promotion
+		// one that is still outside the group prevents no promotion
+		if d.Reason == v1alpha1.ReasonJoining && len(d.Replicas) == 0 {
 			out = append(out, "database "+d.Name+" is still joining the group")
 		}
 	}
@@ -230,7 +247,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result == v1alpha1.RequestRefused || a.Result == v1alpha1.RequestFailed {
-			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s", a.Message)
+			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s",
+				a.Message)
 		}
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")

@@ -57,7 +57,9 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
   %[1]s restore demo --database orders --at 2026-12-17T14:00:00Z --dry-run`, f.Name()),
 		Args: arguments.Between(1, 1, "group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(backups.CheckNotEmpty(cmd, "at"), backups.CheckBackupFlag(cmd, "backup", "at")); err != nil {
+			if err := cmp.Or(
+				backups.CheckNotEmpty(cmd, "at"), backups.CheckBackupFlag(cmd, "backup", "at"),
+			); err != nil {
 				return err
 			}
 			o.Name = args[0]
@@ -66,13 +68,19 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
 	}
 	o.AddTo(cmd, 0)
 	fl := cmd.Flags()
-	fl.StringVarP(&o.database, "database", "d", "", "Database to restore, by the name that it had at that time (required)")
-	fl.StringVar(&o.at, "at", "", "Moment to restore to: '2026-12-17 14:00' or '14:00' in your terminal's zone, RFC 3339, or '10m ago'; the latest by default")
-	fl.StringVar(&o.newName, "new-name", "", "Name of the restored database; by default its own if that is free, else its own with the time")
-	fl.StringVar(&o.archive, "archive", "", "Earlier archive of this server to restore from; the current one by default")
+	fl.StringVarP(&o.database, "database", "d", "",
+		"Database to restore, by the name that it had at that time (required)")
+	fl.StringVar(&o.at, "at", "",
+		"Moment to restore to: '2026-12-17 14:00' or '14:00' in your terminal's zone, RFC 3339, or '10m ago'; "+
+			"the latest by default")
+	fl.StringVar(&o.newName, "new-name", "",
+		"Name of the restored database; by default its own if that is free, else its own with the time")
+	fl.StringVar(&o.archive, "archive", "",
+		"Earlier archive of this server to restore from; the current one by default")
 	fl.StringVar(&o.backup, "backup", "", "Named backup to restore, in the place of a moment")
 	arguments.Once(fl, "database", "archive", "backup")
-	fl.BoolVar(&o.replace, "replace", false, "Put the restored database in the place of the live one, which stays read-only under another name")
+	fl.BoolVar(&o.replace, "replace", false,
+		"Put the restored database in the place of the live one, which stays read-only under another name")
 	complete.Flag(cmd, "at", "latest")
 	complete.Flag(cmd, "new-name")
 	complete.Flag(cmd, "backup")

@@ -17,8 +17,8 @@ import (
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
-// servers is a world with simulated servers: the primary, which has orders outside the group, and a secondary with the copy that
-// this has left.
+// servers is a world with simulated servers: the primary, which has orders outside the group, and a secondary with the
+// copy that this has left.
 type servers struct {
 	world
 	replicas []simserver.Replica
@@ -41,9 +41,18 @@ func newServers(t *testing.T) servers {
 		s.Forward(pod, fmt.Sprint("127.0.0.1:", c.Nodes[i].Port))
 	}
 	name, key := new(v1alpha1.SQLServerAvailabilityGroup).Spec.SAPasswordSecret("demo")
-	s.Add(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{key: []byte(simserver.SAPassword)}})
+	s.Add(t, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
+		Data:       map[string][]byte{key: []byte(simserver.SAPassword)},
+	})
 	s.sql(0, tsql.RemoveDatabase("demo", "orders"))
-	if err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return s.has(1, "orders"), nil }); err != nil {
+	if err := wait.PollUntilContextTimeout(
+		t.Context(),
+		10*time.Millisecond,
+		time.Minute,
+		true,
+		func(context.Context) (bool, error) { return s.has(1, "orders"), nil },
+	); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -59,7 +68,9 @@ func (s servers) sql(i int, batch string) {
 func (s servers) has(i int, name string) bool {
 	s.t.Helper()
 	var n int
-	if err := s.replicas[i].DB.QueryRowContext(s.t.Context(), "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NULL AND name = "+tsql.Literal(name)).Scan(&n); err != nil {
+	if err := s.replicas[i].DB.QueryRowContext(s.t.Context(),
+		"SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NULL AND name = "+
+			tsql.Literal(name)).Scan(&n); err != nil {
 		s.t.Fatal(err)
 	}
 	return n > 0
@@ -72,21 +83,50 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"one command": {before: func(s servers) {
-			s.run(exit.NotConfirmed, "", "commits since the last log backup", "RESTORE DATABASE [orders] WITH RECOVERY", "--confirm=orders")
-			s.wrote(0)
-		}, code: exit.OK, says: "dropped the old copy on demo-0"},
-		"a second call": {before: func(s servers) {
-			s.run(exit.Refused, "--yes", "add --confirm=orders")
-			s.plan(nil)
-			s.run(exit.Refused, "")
-			s.run(exit.NotConfirmed, "--confirm=demo")
-		}, code: exit.OK, says: "dropped the old copy on demo-0"},
-		"a failed restore":         {before: func(s servers) { s.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "") }, code: exit.Unexpected, says: "has failed"},
-		"no right to the password": {before: func(s servers) { s.Forbid("get", "secrets") }, code: exit.Refused, says: "are not dropped"},
-		"a copy that was opened":   {before: func(s servers) { s.sql(1, tsql.RecoverManually("orders")) }, code: exit.Refused, says: "was opened"},
-		"dropped again":            {before: func(s servers) { s.sql(0, "DROP DATABASE orders") }, code: exit.Refused, says: "no longer online"},
-		"another database":         {before: func(s servers) { s.sql(0, "DROP DATABASE orders; CREATE DATABASE orders") }, code: exit.Refused, says: "another database"},
+		"one command": {
+			before: func(s servers) {
+				s.run(exit.NotConfirmed, "", "commits since the last log backup",
+					"RESTORE DATABASE [orders] WITH RECOVERY", "--confirm=orders")
+				s.wrote(0)
+			},
+			code: exit.OK,
+			says: "dropped the old copy on demo-0",
+		},
+		"a second call": {
+			before: func(s servers) {
+				s.run(exit.Refused, "--yes", "add --confirm=orders")
+				s.plan(nil)
+				s.run(exit.Refused, "")
+				s.run(exit.NotConfirmed, "--confirm=demo")
+			},
+			code: exit.OK,
+			says: "dropped the old copy on demo-0",
+		},
+		"a failed restore": {
+			before: func(s servers) { s.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "") },
+			code:   exit.Unexpected,
+			says:   "has failed",
+		},
+		"no right to the password": {
+			before: func(s servers) { s.Forbid("get", "secrets") },
+			code:   exit.Refused,
+			says:   "are not dropped",
+		},
+		"a copy that was opened": {
+			before: func(s servers) { s.sql(1, tsql.RecoverManually("orders")) },
+			code:   exit.Refused,
+			says:   "was opened",
+		},
+		"dropped again": {
+			before: func(s servers) { s.sql(0, "DROP DATABASE orders") },
+			code:   exit.Refused,
+			says:   "no longer online",
+		},
+		"another database": {
+			before: func(s servers) { s.sql(0, "DROP DATABASE orders; CREATE DATABASE orders") },
+			code:   exit.Refused,
+			says:   "another database",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,12 +151,14 @@ func TestDrop_RemovesOnlyARestoredCopy(t *testing.T) {
 	s.sql(0, "CREATE DATABASE copy")
 	const drop = "database drop demo copy "
 	s.command(exit.Refused, drop+"--confirm=copy", "no longer marked")
-	s.sql(0, "USE copy; EXEC sys.sp_addextendedproperty @name = N'"+tsql.RestoredMark+"', @value = N'orders'; USE master")
+	s.sql(0,
+		"USE copy; EXEC sys.sp_addextendedproperty @name = N'"+tsql.RestoredMark+"', @value = N'orders'; USE master")
 	s.command(exit.NotConfirmed, drop+"--yes")
 	if s.command(exit.OK, drop+"--confirm=copy --dry-run"); !s.has(0, "copy") {
 		t.Fatal("it was dropped too early")
 	}
-	if s.command(exit.OK, drop+"--confirm=copy"); s.has(0, "copy") || s.Get("sqlserverdatabases", "prod", "copy") != nil {
+	if s.command(exit.OK, drop+"--confirm=copy"); s.has(0, "copy") ||
+		s.Get("sqlserverdatabases", "prod", "copy") != nil {
 		t.Error("the copy or its object is left")
 	}
 }

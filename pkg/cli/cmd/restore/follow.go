@@ -38,7 +38,8 @@ func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) err
 		return f.look(ctx, d)
 	})
 	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning && underWay(d) {
-		e.Hint = hints("the restore continues; to follow it, run the same command again", "to cancel it: "+r.cancelCommand(d))
+		e.Hint = hints("the restore continues; to follow it, run the same command again",
+			"to cancel it: "+r.cancelCommand(d))
 	}
 	if finished && r.left.dropped.IsZero() && r.result.Result == change.ResultDone {
 		r.result.Result = change.ResultAlreadySo
@@ -59,14 +60,17 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 	}
 	switch s := f.request.Status; {
 	case ready.Reason == v1alpha1.ReasonRestoreBlocked || ready.Reason == v1alpha1.ReasonConflict:
-		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d), "cannot restore to %s yet: %s", name, indented(ready.Message))
+		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d),
+			"cannot restore to %s yet: %s", name, indented(ready.Message))
 	case s == nil:
 		f.trail.Step("%s", ready.Message)
 	case s.Phase == v1alpha1.RestoreDone:
 		return f.restored(ctx, d, ready)
 	case s.Phase != v1alpha1.RestoreRunning:
 		f.result.Result = change.ResultFailed
-		return false, exit.Errorf(exit.Unexpected, "no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason, "the restore to %s has failed: %s", name, indented(ready.Message))
+		return false, exit.Errorf(exit.Unexpected,
+			"no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason,
+			"the restore to %s has failed: %s", name, indented(ready.Message))
 	case ready.Reason != v1alpha1.ReasonRestoring || d.Status.Step == "":
 		f.trail.Step("%s", ready.Message)
 	default:
@@ -80,7 +84,8 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 
 func indented(text string) string { return hints(strings.Split(text, "\n")...) }
 
-// progress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the restore waiting.
+// progress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the
+// restore waiting.
 func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
 	s := d.Status.Restore
 	percent := min(max(d.Status.ProgressPercent, 0), 100)
@@ -92,11 +97,13 @@ func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
 	if f.Streams.StderrTTY {
 		f.trail.Step("%s  %s  %s", f.trail.Bar(int(percent)), left, d.Status.Step)
 	} else if f.due(d.Status.Step, percent) {
-		f.trail.Step("%d%%, %s of %s restored, %s: %s", percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), left, d.Status.Step)
+		f.trail.Step("%d%%, %s of %s restored, %s: %s",
+			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), left, d.Status.Step)
 	}
 }
 
-// due reports whether a step is shown. Without a terminal that is once for each quarter, and all backup files count as one step.
+// due reports whether a step is shown. Without a terminal that is once for each quarter, and all backup
+// files count as one step.
 func (r *restore) due(step string, percent int32) bool {
 	if strings.HasPrefix(step, advice.Restoring) || strings.HasPrefix(step, advice.Downloading) {
 		step = ""
@@ -107,7 +114,11 @@ func (r *restore) due(step string, percent int32) bool {
 }
 
 // restored follows a database whose restore has finished on its way into the group.
-func (f *follower) restored(ctx context.Context, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
+func (f *follower) restored(
+	ctx context.Context,
+	d *v1alpha1.SQLServerDatabase,
+	ready *metav1.Condition,
+) (done bool, err error) {
 	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
 	at, _ := time.Parse(time.RFC3339, s.RestoredTo)
 	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.shown(at))
@@ -126,7 +137,8 @@ func (f *follower) restored(ctx context.Context, d *v1alpha1.SQLServerDatabase, 
 	switch {
 	case ready.Status == metav1.ConditionTrue || (s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
 	case ag.NeedsPerson(ready.Reason):
-		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()), "%s is not in the group yet: %s", name, f.here(ready.Message))
+		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()),
+			"%s is not in the group yet: %s", name, f.here(ready.Message))
 	case !f.Wait:
 	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
 		f.trail.Step("%s", d.Status.Step)

@@ -14,10 +14,15 @@ func TestRestore_NamesTheOwnerOfTheObject(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(p *backup.RestorePlan) { p.Live = false })
 	w.Add(t, &v1alpha1.SQLServerDatabase{
-		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "orders", Labels: map[string]string{"argocd.argoproj.io/instance": "shop"}},
-		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}},
+		TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      "orders",
+			Labels:    map[string]string{"argocd.argoproj.io/instance": "shop"},
+		},
+		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}},
 	})
-	w.run(exit.NotConfirmed, "-o json", "Argo CD (Application shop) manages orders: it keeps the new fields", "spec: restoreFrom: database: orders", `"action": "Patch"`)
+	w.run(exit.NotConfirmed, "-o json", "Argo CD (Application shop) manages orders: it keeps the new fields",
+		"spec: restoreFrom: database: orders", `"action": "Patch"`)
 	w.wrote(0)
 }

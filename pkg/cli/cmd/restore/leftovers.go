@@ -18,8 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// A dropped database leaves copies on the secondaries, which can have commits that no backup has. The operator never drops them
-// (safety invariant I4). This command does, after the restore, with the user's own access to the servers and the typed name.
+// A dropped database leaves copies on the secondaries, which can have commits that no backup has. The
+// operator never drops them (safety invariant I4). This command does, after the restore, with the user's
+// own access to the servers and the typed name.
 
 const (
 	// annotationDropped holds when the copies were dropped. Its change makes the operator check the database at once.
@@ -49,21 +50,25 @@ func (r *restore) mayDrop(ctx context.Context, name string) (err error) {
 
 // planLeftovers adds to a plan what happens to the copies on some replicas.
 func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string, replicas []string) {
-	p.Add("copies", "an old copy of %s is left on %s. It may be the only one with the commits since the last log backup, and keeps the restored database out of the group",
+	p.Add("copies",
+		"an old copy of %s is left on %s. It may be the only one with the commits since the last log backup, "+
+			"and keeps the restored database out of the group",
 		backups.Printable(name), strings.Join(replicas, " and "))
 	if err := r.mayDrop(ctx, name); err != nil {
 		p.Add("kept", "these copies are not dropped: %v", err)
 		return
 	}
 	p.Add("lost", "these copies are dropped once the database is restored; if the restore fails, they stay")
-	p.Add("instead", "to open such a copy with all its commits, answer no and run: %s", r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(name)))
+	p.Add("instead", "to open such a copy with all its commits, answer no and run: %s",
+		r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(name)))
 	p.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
 	p.Level = change.Loss
 	p.Word = name
 	r.left.replicas = replicas
 }
 
-// clearWay drops the copies that keep a restored database out of the group. It reports whether the database can be expected to join.
+// clearWay drops the copies that keep a restored database out of the group. It reports whether the
+// database can be expected to join.
 func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
 	s, name := d.Status.Restore, d.DatabaseName()
 	if !f.left.dropped.IsZero() {
@@ -110,7 +115,10 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 	if len(replicas) == 0 {
 		return nil
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Drop the old copies of database %s of %s/%s", backups.Printable(name), f.Namespace, f.Name), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Drop the old copies of database %s of %s/%s", backups.Printable(name), f.Namespace, f.Name),
+		Level: change.Reversible,
+	}
 	f.planLeftovers(ctx, p, name, replicas)
 	f.trail.Stop()
 	f.result.Plan = append(f.result.Plan, p.Lines...)
@@ -126,10 +134,16 @@ func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.D
 	if restored == nil || mssql.Word(*restored, tsql.DatabaseState, ag.DatabaseStates) != ag.DatabaseOnline {
 		return fmt.Errorf("the restored database is no longer online on %s", s.Replica)
 	}
-	drop := tsql.DropLeftCopy(f.Group.TSQLName(), ag.RecordedDatabase{Name: name, Family: restored.Text(tsql.DatabaseFamily), DeletedAt: s.StartedAt.Time})
+	drop := tsql.DropLeftCopy(f.Group.TSQLName(), ag.RecordedDatabase{
+		Name:      name,
+		Family:    restored.Text(tsql.DatabaseFamily),
+		DeletedAt: s.StartedAt.Time,
+	})
 	for _, replica := range f.left.replicas {
 		if err := f.left.admin.Exec(ctx, replica, drop); err != nil && mssql.AsError(err).Kind == ag.ErrGuard {
-			return fmt.Errorf("%s is no longer a secondary, or its copy was opened, is gone or belongs to another database", replica)
+			return fmt.Errorf(
+				"%s is no longer a secondary, or its copy was opened, is gone or belongs to another database", replica,
+			)
 		} else if err != nil {
 			return fmt.Errorf("on %s: %w", replica, err)
 		}

@@ -54,7 +54,10 @@ func (r *restore) here(message string) string {
 // describe returns the plan for people.
 func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase, declared bool) *change.Plan {
 	source := backups.Printable(r.database)
-	p := &change.Plan{Title: fmt.Sprintf("Restore database %s of %s/%s", source, r.Namespace, r.Name), Level: change.Outage}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Restore database %s of %s/%s", source, r.Namespace, r.Name),
+		Level: change.Outage,
+	}
 	p.Add("result", "%s", r.outcome(plan, d))
 	if plan.LogFirst && r.moment.At.IsZero() {
 		p.Add("time", "the moment at which the restore starts")
@@ -64,7 +67,8 @@ func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabas
 		p.Add("missing", "everything that was committed in %s after that time", source)
 	}
 	r.describeSource(p, plan)
-	p.DetailIf(len(plan.Leftovers) > 0, "effect", "nothing that runs is touched: no database is overwritten, and logins and jobs stay as they are")
+	p.DetailIf(len(plan.Leftovers) > 0, "effect",
+		"nothing that runs is touched: no database is overwritten, and logins and jobs stay as they are")
 	r.describeTDE(p, plan, d.Spec.JoinMode == v1alpha1.JoinManual)
 	if declared {
 		p.Detail("object", "%s declares it, and gets spec.restoreFrom", d.Name)
@@ -78,11 +82,15 @@ func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabas
 func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
 	if other := r.moment.Elsewhere(plan.Zone); !other.IsZero() {
-		p.Add("zone", "that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, answer no and use --at %s",
-			humanize.Stamp(r.moment.At, other.Location()), plan.Zone, humanize.Stamp(other, other.Location()), humanize.Stamp(other, now.Location()), backups.Exact(other))
+		p.Add("zone",
+			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
+				"answer no and use --at %s",
+			humanize.Stamp(r.moment.At, other.Location()), plan.Zone, humanize.Stamp(other, other.Location()),
+			humanize.Stamp(other, now.Location()), backups.Exact(other))
 	}
 	if skew := now.Sub(plan.Now).Abs(); skew >= clocksDiffer && strings.HasSuffix(r.at, " ago") {
-		p.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's", plan.Replica, humanize.Age(skew))
+		p.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
+			plan.Replica, humanize.Age(skew))
 	}
 	for _, note := range plan.Notes {
 		p.Add("note", "%s", backups.Printable(note))
@@ -94,12 +102,13 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 		p.Detail("window", "and from then until now, with the log backup that is taken first")
 	}
 	p.DetailIf(!plan.FullFirst, "backups", "%s", r.chain(plan))
-	p.Detail("space", "%s on %s, which has %s free", humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
+	p.Detail("space", "%s on %s, which has %s free",
+		humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
 	p.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
 }
 
-// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. apart is true if the
-// result is a copy or is outside the group, so that the operator does not encrypt it.
+// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. apart is
+// true if the result is a copy or is outside the group, so that the operator does not encrypt it.
 func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart bool) {
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
@@ -109,11 +118,17 @@ func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart boo
 	const then = "if it had no TDE at that time, the restored database "
 	switch {
 	// With encrypted backups, Since can be earlier than TDE.
-	case declared && !spec.Backup.Encrypts() && status != nil && status.Since != nil && plan.Until.After(status.Since.Time):
+	case declared &&
+		!spec.Backup.Encrypts() &&
+		status != nil &&
+		status.Since != nil &&
+		plan.Until.After(status.Since.Time):
 	case declared && !apart && spec.Backup.Encrypts():
 		p.Add("TDE", then+"is unencrypted until the operator has encrypted it again")
 	case declared && !apart:
-		p.Add("TDE", then+"is unencrypted until the operator has encrypted it again, and its first backup can be unencrypted too")
+		p.Add("TDE",
+			then+"is unencrypted until the operator has encrypted it again, and its first backup can be "+
+				"unencrypted too")
 	case declared || known:
 		p.Add("TDE", then+"stays unencrypted")
 	}
@@ -123,7 +138,8 @@ func (r *restore) outcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase
 	name := backups.Printable(d.DatabaseName())
 	switch {
 	case d.Spec.JoinMode == v1alpha1.JoinManual:
-		return fmt.Sprintf("a new database %s to look at: on %s only, in SIMPLE recovery, without backups", name, plan.Replica)
+		return fmt.Sprintf("a new database %s to look at: on %s only, in SIMPLE recovery, without backups",
+			name, plan.Replica)
 	case r.Group != nil:
 		return fmt.Sprintf("database %s is on %s again; then it joins the group and is backed up", name, plan.Replica)
 	}
@@ -136,17 +152,23 @@ func (r *restore) windows(plan backup.RestorePlan) []string {
 	}
 	lines := backups.WindowLines(plan.Windows, time.Time{}, plan.Now.In(r.Factory.Clock().Now().Location()))
 	if !plan.ListedFrom.IsZero() {
-		return append([]string{"earlier times: " + r.Command("backup list", r.Name, "--database", plan.Database)}, lines[max(0, len(lines)-mostWindows):]...)
+		return append(
+			[]string{"earlier times: " + r.Command("backup list", r.Name, "--database", plan.Database)},
+			lines[max(0, len(lines)-mostWindows):]...,
+		)
 	}
 	if more := len(lines) - mostWindows; more > 0 {
-		return append([]string{fmt.Sprintf("%d earlier ones: %s", more, r.Command("backup list", r.Name))}, lines[more:]...)
+		return append([]string{
+			fmt.Sprintf("%d earlier ones: %s", more, r.Command("backup list", r.Name)),
+		}, lines[more:]...)
 	}
 	return lines
 }
 
 func (r *restore) chain(plan backup.RestorePlan) string {
 	if plan.FullFirst {
-		return "a full backup is taken first, because no log backup leads to the present; the figures below are from older backups, and do not include it"
+		return "a full backup is taken first, because no log backup leads to the present; " +
+			"the figures below are from older backups, and do not include it"
 	}
 	now := r.Factory.Clock().Now()
 	text := "the full backup of " + humanize.Stamp(plan.Full, now.Location())
@@ -175,8 +197,10 @@ func (r *restore) needsOffset(plan backup.RestorePlan) error {
 	if other.IsZero() || r.Dry() || (!r.Yes && r.Confirm == "" && r.Streams.CanPrompt()) {
 		return nil
 	}
-	return exit.Errorf(exit.NotConfirmed, hints("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
-		"--at %q needs an offset with --yes or without a terminal: your zone is %s, and the server's is %s", r.at, humanize.Zone(r.moment.At), plan.Zone)
+	return exit.Errorf(exit.NotConfirmed,
+		hints("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
+		"--at %q needs an offset with --yes or without a terminal: your zone is %s, and the server's is %s",
+		r.at, humanize.Zone(r.moment.At), plan.Zone)
 }
 
 // refusal returns the error that names all obstacles of a plan, or nil.
@@ -194,7 +218,8 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 			code = exit.NotFound
 			remedies = append(remedies, backups.Printable(o.Remedy))
 		case backup.ObstacleName:
-			remedies = append(remedies, r.here(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
+			remedies = append(remedies,
+				r.here(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
 		case backup.ObstacleTime:
 			if o.RenamedTo != "" {
 				remedies = append(remedies, "under its later name: "+r.commandFor(o.RenamedTo, r.moment.At))

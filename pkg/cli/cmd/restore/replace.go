@@ -39,7 +39,8 @@ func (r *restore) replaceLive(ctx context.Context) error {
 		return err
 	}
 	if d != nil && d.DatabaseName() != r.database {
-		return exit.Errorf(exit.Refused, "", "cannot replace %s: its object %s spells the name as %s", r.database, d.Name, d.DatabaseName())
+		return exit.Errorf(exit.Refused, "", "cannot replace %s: its object %s spells the name as %s",
+			r.database, d.Name, d.DatabaseName())
 	}
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, r.database
 	if err := r.replaceable(plan); err != nil {
@@ -74,7 +75,8 @@ func pendingReplacement(d *v1alpha1.SQLServerDatabase) (id string, pending bool)
 // resume follows the replacement that an earlier run of this command has requested, and refuses any other.
 func (r *restore) resume(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
 	if d.Annotations[annotationAt] != r.at || r.Dry() {
-		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.withdrawCommand(d), "cannot replace %s: the replacement %s has not ended", r.database, id)
+		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.withdrawCommand(d),
+			"cannot replace %s: the replacement %s has not ended", r.database, id)
 	}
 	return r.followReplacement(ctx, d, id)
 }
@@ -88,7 +90,8 @@ func (r *restore) replaceable(plan backup.RestorePlan) error {
 	case err != nil:
 		return err
 	case !plan.Live:
-		return exit.Errorf(exit.NotFound, "to bring it back, run the command without --replace", "cannot replace %s: %s has no such database", r.database, plan.Replica)
+		return exit.Errorf(exit.NotFound, "to bring it back, run the command without --replace",
+			"cannot replace %s: %s has no such database", r.database, plan.Replica)
 	case plan.Replaces == nil:
 		return exit.Errorf(exit.Refused, "to restore beside it, run the command without --replace",
 			"cannot replace %s: it is not online on %s, so it cannot be renamed and kept", r.database, plan.Replica)
@@ -96,24 +99,39 @@ func (r *restore) replaceable(plan backup.RestorePlan) error {
 	return nil
 }
 
-func (r *restore) describeReplacement(plan backup.RestorePlan, names ag.ReplaceTask, d *v1alpha1.SQLServerDatabase) *change.Plan {
+func (r *restore) describeReplacement(
+	plan backup.RestorePlan,
+	names ag.ReplaceTask,
+	d *v1alpha1.SQLServerDatabase,
+) *change.Plan {
 	name := backups.Printable(r.database)
-	p := &change.Plan{Title: fmt.Sprintf("Replace database %s of %s/%s", name, r.Namespace, r.Name), Level: change.Loss, Word: r.database}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Replace database %s of %s/%s", name, r.Namespace, r.Name),
+		Level: change.Loss,
+		Word:  r.database,
+	}
 	if plan.LogFirst && r.moment.At.IsZero() {
 		p.Add("time", "the moment at which the restore starts")
 		p.Add("lost", "every commit in %s from that moment until the swap", name)
 	} else {
 		p.Detail("time", "%s, %s ago", r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
-		p.Add("lost", "every commit in %s after %s: the last %s, and all until the swap", name, r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
+		p.Add("lost", "every commit in %s after %s: the last %s, and all until the swap",
+			name, r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 	}
-	p.Add("kept", "the present database stays on %s as %s, read-only and without backups, until you drop it", plan.Replica, backups.Printable(names.KeptName()))
+	p.Add("kept", "the present database stays on %s as %s, read-only and without backups, until you drop it",
+		plan.Replica, backups.Printable(names.KeptName()))
 	r.describeSource(p, plan)
 	r.describeTDE(p, plan, r.Group != nil && !plan.Replaces.InGroup)
-	p.Detail("before", "it is restored and backed up as %s; until the swap, a failure or a cancellation changes nothing", backups.Printable(names.StagedName()))
+	p.Detail("before",
+		"it is restored and backed up as %s; until the swap, a failure or a cancellation changes nothing",
+		backups.Printable(names.StagedName()))
 	p.Add("swap", "all sessions in %s are closed, and their open transactions are rolled back", name)
 	if plan.Replaces.InGroup {
-		p.Add("group", "the secondaries drop their copies and are seeded, for about %s over 1 Gbit/s. Writes to %s pause, and the whole group cannot fail over "+
-			"without data loss until a secondary has the new copy", humanize.Seconds(plan.DatabaseBytes/seedingRate+1), name)
+		p.Add("group",
+			"the secondaries drop their copies and are seeded, for about %s over 1 Gbit/s. Writes to %s pause, "+
+				"and the whole group cannot fail over "+
+				"without data loss until a secondary has the new copy",
+			humanize.Seconds(plan.DatabaseBytes/seedingRate+1), name)
 	}
 	if d == nil {
 		p.Detail("object", "a SQLServerDatabase is created for it, which carries the request")
@@ -122,21 +140,38 @@ func (r *restore) describeReplacement(plan backup.RestorePlan, names ag.ReplaceT
 }
 
 // send creates the object if there is none, and writes the request into it.
-func (r *restore) send(ctx context.Context, d *v1alpha1.SQLServerDatabase, plan backup.RestorePlan, at time.Time) (err error) {
+func (r *restore) send(
+	ctx context.Context,
+	d *v1alpha1.SQLServerDatabase,
+	plan backup.RestorePlan,
+	at time.Time,
+) (err error) {
 	id := change.NewID("restore")
 	if d == nil {
 		if d, err = r.adopt(ctx, plan); err != nil {
 			return err
 		}
 	}
-	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestRestore, Reason: r.Reason, At: &metav1.Time{Time: at}, By: r.WhoAmI(ctx), Replace: v1alpha1.ReplaceRequest{
-		ObjectUID: string(d.UID), DatabaseGUID: plan.Replaces.GUID, InGroup: plan.Replaces.InGroup, PointInTime: r.moment.PointInTime(), Archive: plan.Archive,
-		NotBefore: r.notBefore,
-	}}
+	q := v1alpha1.Request{
+		ID:     id,
+		Kind:   v1alpha1.RequestRestore,
+		Reason: r.Reason,
+		At:     &metav1.Time{Time: at},
+		By:     r.WhoAmI(ctx),
+		Replace: v1alpha1.ReplaceRequest{
+			ObjectUID:    string(d.UID),
+			DatabaseGUID: plan.Replaces.GUID,
+			InGroup:      plan.Replaces.InGroup,
+			PointInTime:  r.moment.PointInTime(),
+			Archive:      plan.Archive,
+			NotBefore:    r.notBefore,
+		},
+	}
 	t := r.Trail(&change.Result{})
 	err = change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if other, pending := pendingReplacement(now); pending {
-			return false, exit.Errorf(exit.Conflict, "", "cannot replace %s: the replacement %s was requested meanwhile", r.database, other)
+			return false, exit.Errorf(exit.Conflict, "",
+				"cannot replace %s: the replacement %s was requested meanwhile", r.database, other)
 		}
 		next := now.DeepCopy()
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
@@ -159,7 +194,8 @@ func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1
 		return nil, err
 	}
 	d := &v1alpha1.SQLServerDatabase{
-		ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
+		ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace},
+		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
 	}
 	if r.Group != nil && !plan.Replaces.InGroup {
 		d.Spec.JoinMode = v1alpha1.JoinManual
@@ -168,7 +204,8 @@ func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1
 }
 
 func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
-	r.request.Object, r.request.Spec, r.result.Request, r.result.RequestID, r.result.Target = d.Name, d.Spec, &r.request, id, r.database
+	r.request.Object, r.request.Spec, r.result.Request, r.result.RequestID, r.result.Target = d.Name, d.Spec,
+		&r.request, id, r.database
 	t := r.Trail(r.result)
 	defer t.Stop()
 	err := change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
@@ -192,7 +229,8 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 		return !r.Wait, nil
 	})
 	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning {
-		e.Hint = hints("the replacement continues; to follow it, run the same command again", "to cancel it before its swap: "+r.withdrawCommand(d))
+		e.Hint = hints("the replacement continues; to follow it, run the same command again",
+			"to cancel it before its swap: "+r.withdrawCommand(d))
 	}
 	return err
 }
@@ -205,7 +243,8 @@ func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last 
 	switch {
 	case last.Result == v1alpha1.RequestFailed:
 		r.result.Result = change.ResultFailed
-		return exit.Errorf(exit.Unexpected, r.Command("status", r.Name), "the replacement of %s has failed: %s", r.database, indented(last.Message))
+		return exit.Errorf(exit.Unexpected, r.Command("status", r.Name), "the replacement of %s has failed: %s",
+			r.database, indented(last.Message))
 	case last.Result != v1alpha1.RequestDone || s == nil:
 		r.result.Result = change.ResultRefused
 		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indented(last.Message))
@@ -222,7 +261,8 @@ func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last 
 			there = append(there, "--replica", s.KeptOn)
 		}
 		fmt.Fprintf(r.Streams.Out, "  query the old one  %s\n", r.Command("sql", append(there, "-d", s.KeptAs)...))
-		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n", r.Command("sql", append(there, "-Q", "DROP DATABASE "+tsql.Ident(s.KeptAs))...))
+		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n",
+			r.Command("sql", append(there, "-Q", "DROP DATABASE "+tsql.Ident(s.KeptAs))...))
 	}
 	return nil
 }

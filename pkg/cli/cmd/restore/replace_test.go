@@ -20,7 +20,12 @@ func (w world) replacer(result, message string) {
 			return
 		}
 		d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: result, Message: message}
-		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{ID: q.ID, Phase: v1alpha1.RestorePhase(result), KeptAs: "orders_before_1", KeptOn: "demo-1"}
+		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{
+			ID:     q.ID,
+			Phase:  v1alpha1.RestorePhase(result),
+			KeptAs: "orders_before_1",
+			KeptOn: "demo-1",
+		}
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&d)
 	})
 }
@@ -32,15 +37,26 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	w := newWorld(t, inGroup)
 	w.replacer(v1alpha1.RequestDone, "replaced database orders")
 	const args = "--replace --at " + at
-	w.run(exit.NotConfirmed, args+" --yes", "lost every commit in orders after", "the last 1h", "as orders_before_", "cannot fail over", "--confirm=orders")
+	w.run(exit.NotConfirmed, args+" --yes", "lost every commit in orders after",
+		"the last 1h", "as orders_before_", "cannot fail over", "--confirm=orders")
 	w.run(exit.NotConfirmed, "--replace --at 2026-12-17~14:00 --confirm=orders", "needs an offset")
 	w.run(exit.OK, args+" --dry-run", "nothing was changed")
 	w.run(exit.Usage, args+" --new-name x")
 	w.wrote(0)
-	w.run(exit.OK, args+" --confirm=orders", "replaced database orders", "--replica demo-1 -Q 'DROP DATABASE [orders_before_1]'")
+	w.run(exit.OK, args+" --confirm=orders", "replaced database orders",
+		"--replica demo-1 -Q 'DROP DATABASE [orders_before_1]'")
 	d := w.object("orders")
-	want := v1alpha1.ReplaceRequest{ObjectUID: string(d.UID), DatabaseGUID: "G", InGroup: true, PointInTime: at, Archive: "demo-k3v9x2"}
-	if q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest]); q.Kind != v1alpha1.RequestRestore || q.Replace != want || d.UID == "" || d.Spec.RestoreFrom != nil {
+	want := v1alpha1.ReplaceRequest{
+		ObjectUID:    string(d.UID),
+		DatabaseGUID: "G",
+		InGroup:      true,
+		PointInTime:  at,
+		Archive:      "demo-k3v9x2",
+	}
+	if q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest]); q.Kind != v1alpha1.RequestRestore ||
+		q.Replace != want ||
+		d.UID == "" ||
+		d.Spec.RestoreFrom != nil {
 		t.Errorf("request %+v, spec %+v", q, d.Spec)
 	}
 	w.replacer(v1alpha1.RequestFailed, "x.trn is damaged")
@@ -53,7 +69,8 @@ func TestReplace_TheSameCommandFollowsIt(t *testing.T) {
 	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--replace --at 10m~ago --confirm=orders --wait=false")
 	w.run(exit.OK, "--replace --at 10m~ago --wait=false")
-	w.run(exit.Conflict, "--replace --at 5m~ago --confirm=orders", "kubectl annotate sqldb orders -n prod kubectl-mssql.io/request-")
+	w.run(exit.Conflict, "--replace --at 5m~ago --confirm=orders",
+		"kubectl annotate sqldb orders -n prod kubectl-mssql.io/request-")
 	w.wrote(2)
 }
 
@@ -88,7 +105,9 @@ func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--backup pre-2 --replace --confirm=orders --wait=false")
 	w.run(exit.Conflict, "--backup pre-3 --replace --confirm=orders --wait=false")
-	if q, _ := v1alpha1.ParseRequest(w.object("orders").Annotations[v1alpha1.AnnotationRequest]); q.Replace.PointInTime != "backup:pre-2" {
+	if q, _ := v1alpha1.ParseRequest(
+		w.object("orders").Annotations[v1alpha1.AnnotationRequest],
+	); q.Replace.PointInTime != "backup:pre-2" {
 		t.Errorf("%+v", q)
 	}
 }

@@ -45,9 +45,20 @@ func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 func (w world) plan(change func(*backup.RestorePlan)) {
 	until := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 	p := backup.RestorePlan{
-		Replica: "demo-1", Zone: "Pacific/Chatham", Now: until.Add(time.Hour), Archive: "demo-k3v9x2", Database: "orders", Live: true, Until: until,
-		Windows: []backup.Window{{From: until.AddDate(0, 0, -30), Until: until.Add(time.Hour)}}, Full: until.Add(-time.Hour), Logs: 12,
-		Bytes: 3 << 30, DatabaseBytes: 10 << 30, FreeBytes: 80 << 30, EstimatedSeconds: 130,
+		Replica:          "demo-1",
+		Zone:             "Pacific/Chatham",
+		Now:              until.Add(time.Hour),
+		Archive:          "demo-k3v9x2",
+		Database:         "orders",
+		Live:             true,
+		Until:            until,
+		Windows:          []backup.Window{{From: until.AddDate(0, 0, -30), Until: until.Add(time.Hour)}},
+		Full:             until.Add(-time.Hour),
+		Logs:             12,
+		Bytes:            3 << 30,
+		DatabaseBytes:    10 << 30,
+		FreeBytes:        80 << 30,
+		EstimatedSeconds: 130,
 	}
 	if change != nil {
 		change(&p)
@@ -60,10 +71,17 @@ func (w world) plan(change func(*backup.RestorePlan)) {
 func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 	w.React(func(_ string, u *unstructured.Unstructured) {
 		var d v1alpha1.SQLServerDatabase
-		if u.GetKind() != "SQLServerDatabase" || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
+		if u.GetKind() != "SQLServerDatabase" ||
+			runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 			return
 		}
-		ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: "False", Reason: reason, Message: message, ObservedGeneration: max(d.Generation, 1)}
+		ready := metav1.Condition{
+			Type:               v1alpha1.ConditionReady,
+			Status:             "False",
+			Reason:             reason,
+			Message:            message,
+			ObservedGeneration: max(d.Generation, 1),
+		}
 		if reason == v1alpha1.ReasonAsExpected || d.Annotations[v1alpha1.Group+"/copies-dropped-at"] != "" {
 			ready.Status = "True"
 			ready.Reason = v1alpha1.ReasonAsExpected
@@ -72,8 +90,13 @@ func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 		d.Status.Step = "restoring the full backup"
 		d.Status.ProgressPercent = 42
 		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{
-			Phase: phase, Request: d.Spec.RestoreFrom, Replica: "demo-1", RestoredTo: at, Beside: d.Spec.JoinMode == v1alpha1.JoinManual, SecondsLeft: 75,
-			StartedAt: &metav1.Time{Time: time.Now().Add(time.Second)},
+			Phase:       phase,
+			Request:     d.Spec.RestoreFrom,
+			Replica:     "demo-1",
+			RestoredTo:  at,
+			Beside:      d.Spec.JoinMode == v1alpha1.JoinManual,
+			SecondsLeft: 75,
+			StartedAt:   &metav1.Time{Time: time.Now().Add(time.Second)},
 		}
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&d)
 	})
@@ -126,11 +149,15 @@ func TestRestore_BesideTheLiveOne(t *testing.T) {
 	w := newWorld(t, func(p *backup.RestorePlan) { p.Notes = []string{"this restore follows the abandoned branch"} })
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	const args = "--at " + at + " --new-name orders_1400"
-	w.run(exit.NotConfirmed, args+" -v", "orders_1400 to look at: on demo-1 only", "12 log backups: 3.0GB", "about 2m10s; this is an estimate",
+	w.run(exit.NotConfirmed, args+" -v", "orders_1400 to look at: on demo-1 only",
+		"12 log backups: 3.0GB", "about 2m10s; this is an estimate",
 		"window restorable", "abandoned branch", "nothing that runs is touched", "missing everything")
 	w.wrote(0)
-	w.run(exit.OK, args+" --yes", "orders_1400 restored on demo-1", "sql demo --replica demo-1 -d orders_1400", "database add demo orders_1400", "database drop demo orders_1400")
-	if s := w.object("orders-1400").Spec; s.JoinMode != v1alpha1.JoinManual || s.Name != "orders_1400" || *s.RestoreFrom != (v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: at}) {
+	w.run(exit.OK, args+" --yes", "orders_1400 restored on demo-1",
+		"sql demo --replica demo-1 -d orders_1400", "database add demo orders_1400", "database drop demo orders_1400")
+	if s := w.object("orders-1400").Spec; s.JoinMode != v1alpha1.JoinManual ||
+		s.Name != "orders_1400" ||
+		*s.RestoreFrom != (v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: at}) {
 		t.Errorf("got %+v", s)
 	}
 	w.plan(func(p *backup.RestorePlan) { p.Obstacles = []backup.Obstacle{{Reason: backup.ObstacleName}} })
@@ -158,14 +185,20 @@ func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 	})
 	d := &v1alpha1.SQLServerDatabase{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "mine"}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: "orders"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "mine"},
+		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: "orders"},
 	}
 	// It had come from an import, which excludes restoreFrom.
 	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "old"}
-	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Import: &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom}}
+	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{
+		Phase:  v1alpha1.RestoreDone,
+		Import: &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom},
+	}
 	w.Add(t, d)
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonCopyInTheWay, "run: DROP DATABASE [orders]")
-	w.run(exit.Refused, "--yes", "then it joins the group", "old copy of orders is left on demo-0", "orders restored on demo-1", "DROP DATABASE [orders]", "then: kubectl mssql database add demo orders")
+	w.run(exit.Refused, "--yes", "then it joins the group",
+		"old copy of orders is left on demo-0",
+		"orders restored on demo-1", "DROP DATABASE [orders]", "then: kubectl mssql database add demo orders")
 	if s := w.object("mine").Spec; s.RestoreFrom == nil || s.ImportFrom != nil || s.JoinMode != "" {
 		t.Errorf("got %+v", s)
 	}
@@ -182,7 +215,8 @@ func TestRestore_TheWindowIncludesTheLogBackupThatIsTakenFirst(t *testing.T) {
 		p.LogFirst = true
 		p.Windows = []backup.Window{{From: p.Full, Until: p.Full}}
 	})
-	w.run(exit.OK, "--dry-run -v --at "+at, "only (2h ago) window and from then until now, with the log backup that is taken first")
+	w.run(exit.OK, "--dry-run -v --at "+at,
+		"only (2h ago) window and from then until now, with the log backup that is taken first")
 }
 
 func TestRestore_AFailureIsNamed(t *testing.T) {
@@ -195,21 +229,33 @@ func TestRestore_AFailureIsNamed(t *testing.T) {
 func TestRestore_IsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.run(exit.NotConfirmed, "--at 2026-12-17~14:00 --yes", "in the server's zone: kubectl mssql restore demo --database orders --at 2026-12-17T14:00:00+13:45")
+	w.run(exit.NotConfirmed, "--at 2026-12-17~14:00 --yes",
+		"in the server's zone: kubectl mssql restore demo --database orders --at 2026-12-17T14:00:00+13:45")
 	w.run(exit.OK, "--at 2026-12-17~14:00 --dry-run", "whose zone is Pacific/Chatham", "nothing was changed")
 	w.run(exit.Usage, "--at yesterday")
 	w.run(exit.Usage, "--at= --yes", "--at is empty")
 	w.run(exit.Usage, "--at=~ --replace --confirm=orders", "--at is empty")
 	w.plan(func(p *backup.RestorePlan) {
 		p.Obstacles = []backup.Obstacle{
-			{Reason: backup.ObstacleTime, Message: "a log backup is missing", Before: p.Until.Add(-time.Minute), After: p.Until.Add(time.Minute)},
+			{
+				Reason:  backup.ObstacleTime,
+				Message: "a log backup is missing",
+				Before:  p.Until.Add(-time.Minute),
+				After:   p.Until.Add(time.Minute),
+			},
 			{Reason: backup.ObstacleSpace, Message: "1 GiB are free", Remedy: "enlarge the volumes"},
 		}
 	})
-	w.run(exit.Refused, "--yes --new-name x --at "+at, "a log backup is missing", "1 GiB are free", "enlarge the volumes",
-		"the nearest earlier moment: kubectl mssql restore demo --database orders --at 2026-12-1", "the nearest later moment", "--new-name x")
+	w.run(exit.Refused, "--yes --new-name x --at "+at,
+		"a log backup is missing", "1 GiB are free", "enlarge the volumes",
+		"the nearest earlier moment: kubectl mssql restore demo --database orders --at 2026-12-1",
+		"the nearest later moment", "--new-name x")
 	w.plan(func(p *backup.RestorePlan) {
-		p.Obstacles = []backup.Obstacle{{Reason: backup.ObstacleDatabase, Message: "no backups", Remedy: "it has: billing"}}
+		p.Obstacles = []backup.Obstacle{{
+			Reason:  backup.ObstacleDatabase,
+			Message: "no backups",
+			Remedy:  "it has: billing",
+		}}
 	})
 	w.run(exit.NotFound, "--yes", "it has: billing")
 	w.Forbid("get", "pods/proxy")
@@ -234,7 +280,8 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 		w.run(exit.OK, "--replace --confirm=orders --wait=false")
 		from := w.object("copy").Spec.RestoreFrom
 		q, _ := v1alpha1.ParseRequest(w.object("orders").Annotations[v1alpha1.AnnotationRequest])
-		if [2]string{from.PointInTime, from.NotBefore} != want || [2]string{q.Replace.PointInTime, q.Replace.NotBefore} != want {
+		if [2]string{from.PointInTime, from.NotBefore} != want ||
+			[2]string{q.Replace.PointInTime, q.Replace.NotBefore} != want {
 			t.Errorf("binding %v: got %+v and %+v", binding, from, q.Replace)
 		}
 	}

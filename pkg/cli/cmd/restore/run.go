@@ -25,7 +25,8 @@ import (
 )
 
 const (
-	// annotationAt holds --at as it was typed, so that the same command finds its restore again although "10m ago" has moved.
+	// annotationAt holds --at as it was typed, so that the same command finds its restore again although
+	// "10m ago" has moved.
 	annotationAt = v1alpha1.Group + "/restore-at"
 	// annotationReason holds --reason.
 	annotationReason = v1alpha1.Group + "/restore-reason"
@@ -60,7 +61,8 @@ type restore struct {
 
 func (o *options) run(ctx context.Context, result *change.Result) error {
 	if o.database == "" {
-		return exit.Errorf(exit.Usage, "see what can be restored: "+o.Command("backup list", o.Name), "--database must name the database to restore")
+		return exit.Errorf(exit.Usage, "see what can be restored: "+o.Command("backup list", o.Name),
+			"--database must name the database to restore")
 	}
 	if o.replace && o.newName != "" {
 		return exit.Errorf(exit.Usage, "", "--replace must not be combined with --new-name")
@@ -110,7 +112,9 @@ func (r *restore) load(ctx context.Context) error {
 		return err
 	}
 	if r.backup != "" {
-		if err := installation.RequireRequestAPI(ctx, r.Client, r.Namespace, r.Factory.Program(), manifests.RequestAPINamedBackup); err != nil {
+		if err := installation.RequireRequestAPI(
+			ctx, r.Client, r.Namespace, r.Factory.Program(), manifests.RequestAPINamedBackup,
+		); err != nil {
 			return err
 		}
 	}
@@ -118,7 +122,9 @@ func (r *restore) load(ctx context.Context) error {
 	if err := change.ListObjects(ctx, r.Client, r.Namespace, "databases", &all); err != nil {
 		return err
 	}
-	r.objects = slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool { return d.Spec.ServerRef.Name != r.Name })
+	r.objects = slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool {
+		return d.Spec.ServerRef.Name != r.Name
+	})
 	return errors.Join(backups.Managed(&r.Call), r.Held())
 }
 
@@ -134,15 +140,23 @@ func (r *restore) find(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLS
 // underWay reports whether the operator is working on an object's restore, or is about to.
 func underWay(d *v1alpha1.SQLServerDatabase) bool {
 	ready := change.ReadyOf(d)
-	return d.DeletionTimestamp == nil && d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()) && (ready == nil || ready.Reason != v1alpha1.ReasonRestoreBlocked)
+	return d.DeletionTimestamp == nil &&
+		d.Spec.RestoreFrom != nil &&
+		(d.RestoreAsked() || d.Restoring()) &&
+		(ready == nil || ready.Reason != v1alpha1.ReasonRestoreBlocked)
 }
 
 // asked reports whether an object has the restore that this call asks for.
 func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
 	from := d.Spec.RestoreFrom
-	return from != nil && from.Database == r.database && from.Archive == r.archive && (r.newName == "" || r.newName == d.DatabaseName()) &&
-		(from.PointInTime == r.moment.PointInTime() || (strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at) ||
-			(slices.Contains([]string{"", "latest", "now"}, r.at) && d.Annotations[annotationAt] == cmp.Or(r.at, "latest")))
+	return from != nil &&
+		from.Database == r.database &&
+		from.Archive == r.archive &&
+		(r.newName == "" || r.newName == d.DatabaseName()) &&
+		(from.PointInTime == r.moment.PointInTime() ||
+			(strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at) ||
+			(slices.Contains([]string{"", "latest", "now"}, r.at) &&
+				d.Annotations[annotationAt] == cmp.Or(r.at, "latest")))
 }
 
 // done reports whether an earlier run of this command has restored a database that still exists: the one that this run
@@ -152,16 +166,24 @@ func (r *restore) done(d *v1alpha1.SQLServerDatabase, name string, plan backup.R
 		return false
 	}
 	if d.DatabaseName() == name {
-		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName })
+		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool {
+			return o.Reason == backup.ObstacleName
+		})
 	}
 	ready := change.ReadyOf(d)
-	return d.DatabaseName() == r.database && plan.Live && ready != nil && (ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
+	return d.DatabaseName() == r.database &&
+		plan.Live &&
+		ready != nil &&
+		(ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
 }
 
 // plan asks the primary what the restore would do, and returns the name of the new database.
 func (r *restore) plan(ctx context.Context) (string, backup.RestorePlan, error) {
 	now := r.Factory.Clock().Now()
-	suffix := cmp.Or(strings.NewReplacer("-", "_", ".", "_").Replace(r.backup), cmp.Or(r.moment.At, now).In(now.Location()).Format("20060102_150405"))
+	suffix := cmp.Or(
+		strings.NewReplacer("-", "_", ".", "_").Replace(r.backup),
+		cmp.Or(r.moment.At, now).In(now.Location()).Format("20060102_150405"),
+	)
 	name := cmp.Or(r.newName, fmt.Sprintf("%.56s_%s", r.database, suffix))
 	plan, err := r.ask(ctx, name)
 	if err == nil && r.newName == "" && !plan.Live && len(plan.Databases) == 0 {
@@ -192,7 +214,8 @@ func (r *restore) ask(ctx context.Context, name string) (backup.RestorePlan, err
 
 func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePlan, error) {
 	if r.Group != nil && r.Group.Status.PrimaryReplica == "" {
-		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name), "cannot restore on %s: it has no primary now", r.Name)
+		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name),
+			"cannot restore on %s: it has no primary now", r.Name)
 	}
 	managers, err := backups.Managers(&r.Call)
 	if err != nil {
@@ -204,7 +227,13 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		t.Step("checking the backups of %s", backups.Printable(r.database))
 	}
 	pod := backups.Of(&r.Call).Pods[0]
-	plan, err := managers.RestorePlan(ctx, r.Namespace, pod, managerapi.PlanQuery{Archive: r.archive, Database: r.database, At: r.moment.At, Backup: r.backup, Name: name})
+	plan, err := managers.RestorePlan(ctx, r.Namespace, pod, managerapi.PlanQuery{
+		Archive:  r.archive,
+		Database: r.database,
+		At:       r.moment.At,
+		Backup:   r.backup,
+		Name:     name,
+	})
 	if err == nil && plan.Backup != r.backup {
 		err = cluster.ErrOldManager
 	}
@@ -269,9 +298,11 @@ func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case d == nil:
 	case d.DeletionTimestamp != nil:
-		return exit.Errorf(exit.Conflict, "run the command again when it is gone", "cannot restore to %s: its object %s is being deleted", d.DatabaseName(), d.Name)
+		return exit.Errorf(exit.Conflict, "run the command again when it is gone",
+			"cannot restore to %s: its object %s is being deleted", d.DatabaseName(), d.Name)
 	case d.ImportAsked(), d.Import() != nil && d.Restoring():
-		return exit.Errorf(exit.Conflict, "use another --new-name, or wait for it", "cannot restore to %s: its object %s has an import that has not ended", d.DatabaseName(), d.Name)
+		return exit.Errorf(exit.Conflict, "use another --new-name, or wait for it",
+			"cannot restore to %s: its object %s has an import that has not ended", d.DatabaseName(), d.Name)
 	// Without restoreFrom, an object that has no past would create an empty database.
 	case underWay(d), d.Spec.RestoreFrom != nil && d.Status.Restore == nil && !d.Status.Found:
 		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(d),
@@ -281,7 +312,11 @@ func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 }
 
 // object returns the object as it must be. One that exists keeps its joinMode.
-func (r *restore) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, name string) (*v1alpha1.SQLServerDatabase, error) {
+func (r *restore) object(
+	ctx context.Context,
+	seen *v1alpha1.SQLServerDatabase,
+	name string,
+) (*v1alpha1.SQLServerDatabase, error) {
 	d := seen.DeepCopy()
 	if seen == nil {
 		object, own, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, name)
@@ -289,7 +324,8 @@ func (r *restore) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, 
 			return nil, err
 		}
 		d = &v1alpha1.SQLServerDatabase{
-			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
+			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace},
+			Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
 		}
 		if name != r.database {
 			d.Spec.JoinMode = v1alpha1.JoinManual
@@ -301,15 +337,20 @@ func (r *restore) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, 
 
 func (r *restore) declare(d *v1alpha1.SQLServerDatabase) {
 	d.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
-	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: r.database, PointInTime: r.moment.PointInTime(), NotBefore: r.notBefore, Archive: r.archive}
+	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
+		Database:    r.database,
+		PointInTime: r.moment.PointInTime(),
+		NotBefore:   r.notBefore,
+		Archive:     r.archive,
+	}
 	metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
 	if delete(d.Annotations, annotationReason); r.Reason != "" {
 		d.Annotations[annotationReason] = r.Reason
 	}
 }
 
-// write creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and the operator must
-// have seen that.
+// write creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and
+// the operator must have seen that.
 func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case seen == nil:
@@ -323,7 +364,8 @@ func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatab
 		next := now.DeepCopy()
 		switch past := now.Status.Restore; {
 		case now.Spec.RestoreFrom != nil && now.Generation != seen.Generation:
-			return false, exit.Errorf(exit.Conflict, "run the command again", "cannot change the object %s: it has changed since it was read", now.Name)
+			return false, exit.Errorf(exit.Conflict, "run the command again",
+				"cannot change the object %s: it has changed since it was read", now.Name)
 		case now.Spec.RestoreFrom != nil:
 			next.Spec.RestoreFrom = nil
 		case past != nil && (past.Request != nil || now.Restoring()):

@@ -76,14 +76,19 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 
 // send shows the plan and writes the request. It returns nil without an error after a dry run.
 func (o *certificateOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
-	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
+	if err := installation.RequireRequestAPI(
+		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
+	); err != nil {
 		return nil, err
 	}
 	return o.Submit(ctx, r, o.plan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
 func (o *certificateOptions) plan() *change.Plan {
-	p := &change.Plan{Title: fmt.Sprintf("Rotate the certificates of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
+	p := &change.Plan{
+		Title: fmt.Sprintf("Rotate the certificates of %s/%s", o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
 	if o.Instance != nil {
 		p.Add("downtime", "none")
 		o.planClients(p, o.Instance.Spec.TLS)
@@ -128,18 +133,22 @@ func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 		p.Add("downtime", "none")
 	case g.NeedsEverySecondary():
 		p.Raise(change.Outage)
-		p.Add("downtime", "commits wait or fail during each reconnect, usually for seconds: they need every synchronous secondary")
+		p.Add("downtime",
+			"commits wait or fail during each reconnect, usually for seconds: they need every synchronous secondary")
 	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
 		p.Raise(change.Outage)
-		p.Add("downtime", "commits can wait up to 10s during each reconnect: with clusterType NONE a secondary cannot step aside")
+		p.Add("downtime",
+			"commits can wait up to 10s during each reconnect: with clusterType NONE a secondary cannot step aside")
 	default:
-		p.Add("downtime", "none for the secondaries; commits can wait or fail for a moment when the primary changes its certificate")
+		p.Add("downtime",
+			"none for the secondaries; commits can wait or fail for a moment when the primary changes its certificate")
 		if synchronous == 2 {
 			p.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
 		}
 	}
 	if g.Status.Phase != v1alpha1.PhaseHealthy {
-		p.Add("start", "when every replica follows the primary; the group is %s now", cmp.Or(g.Status.Phase, v1alpha1.PhasePending))
+		p.Add("start", "when every replica follows the primary; the group is %s now",
+			cmp.Or(g.Status.Phase, v1alpha1.PhasePending))
 	}
 }
 
@@ -156,9 +165,14 @@ func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1
 			t.Done("%s", a.Message)
 			return true, nil
 		case a.Result == v1alpha1.RequestCancelled:
-			return true, exit.Errorf(exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", q.ID, a.Message)
+			return true, exit.Errorf(
+				exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", q.ID, a.Message,
+			)
 		case a.Result != v1alpha1.RequestRunning:
-			return true, exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed, "cannot rotate the certificates of %s: %s", o.Name, a.Message)
+			return true, exit.Errorf(exit.Unexpected,
+				o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed,
+				"cannot rotate the certificates of %s: %s",
+				o.Name, a.Message)
 		case !o.Wait:
 			t.Done("accepted; the rotation continues in the background")
 			return true, nil

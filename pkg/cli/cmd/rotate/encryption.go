@@ -43,13 +43,24 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
-	old, before := cmp.Or(o.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate, backups.Encrypted(o.View).Message
-	if err := cmp.Or(installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption), o.Held(), o.whyKept(old)); err != nil {
+	old, before := cmp.Or(
+		o.Status().Encryption, &v1alpha1.EncryptionStatus{},
+	).Certificate, backups.Encrypted(o.View).Message
+	if err := cmp.Or(
+		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
+		o.Held(),
+		o.whyKept(old),
+	); err != nil {
 		return err
 	}
-	p := &change.Plan{Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "a new certificate is used once every data replica and the backup store have it; no page is encrypted again")
-	p.Add("old", "0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those", old)
+	p := &change.Plan{
+		Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
+	p.Add("effect",
+		"a new certificate is used once every data replica and the backup store have it; no page is encrypted again")
+	p.Add("old", "0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those",
+		old)
 	p.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	p.Add("downtime", "none; no pod restarts")
 	r.Plan = p.Lines
@@ -75,16 +86,20 @@ func (o *options) whyKept(certificate string) error {
 	watch := "to watch: " + o.Command("status", o.Name, "-w")
 	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]; {
 	case !spec.Encrypts():
-		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"), "its spec declares no encryption")
+		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"),
+			"its spec declares no encryption")
 	case spec.EncryptionSecret() != "":
-		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it", "spec.encryption.certificateSecretRef names your own")
+		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it",
+			"spec.encryption.certificateSecretRef names your own")
 	case c.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
 		return refuse(watch, "none is in use yet; "+cmp.Or(c.Message, "the operator has not processed the spec"))
 	case c.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
-		return refuse("save it:"+backups.SaveKey(o.Factory.Program(), o.Name), "the recovery key is not saved outside the cluster")
-	case c.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate: // the user may only want to watch again
+		return refuse("save it:"+backups.SaveKey(o.Factory.Program(), o.Name),
+			"the recovery key is not saved outside the cluster")
+	// the user may only want to watch again
+	case c.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
 		return refuse(watch, "the new certificate 0x"+certificate+" is still being applied; "+c.Message)
 	}
 	return nil

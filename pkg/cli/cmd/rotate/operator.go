@@ -54,11 +54,17 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 
 // sendOperator shows the plan and writes the request. It returns nil without an error after a dry run.
 func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
-	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
+	if err := installation.RequireRequestAPI(
+		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
+	); err != nil {
 		return nil, err
 	}
-	p := &change.Plan{Title: fmt.Sprintf("New password for the operator's login %s of %s/%s", operatorLogin, o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "Secret %s gets a new password, and each server within about two minutes", v1alpha1.OperatorSecretName(o.Name))
+	p := &change.Plan{
+		Title: fmt.Sprintf("New password for the operator's login %s of %s/%s", operatorLogin, o.Namespace, o.Name),
+		Level: change.Reversible,
+	}
+	p.Add("effect", "Secret %s gets a new password, and each server within about two minutes",
+		v1alpha1.OperatorSecretName(o.Name))
 	p.Add("downtime", "none; no data is lost, and the logins of applications stay as they are")
 	p.Add("undo", "not needed: the operator keeps the old password until every server has the new one")
 	return o.Submit(ctx, r, p, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
@@ -73,7 +79,8 @@ func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Re
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result != v1alpha1.RequestDone {
-			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s", operatorLogin, cmp.Or(a.Message, a.Result))
+			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s",
+				operatorLogin, cmp.Or(a.Message, a.Result))
 		}
 		t.Done("Secret %s has the new password", v1alpha1.OperatorSecretName(o.Name))
 		return true, nil
@@ -91,7 +98,8 @@ func (o *options) awaitServers(ctx context.Context, t *change.Trail, r *change.R
 			return true, nil
 		}
 		r.Result = v1alpha1.RequestRunning
-		r.Message = "waiting for " + strings.Join(p.WaitingFor, ", ") + " to set the new password; a stopped or fenced server sets it when it starts"
+		r.Message = "waiting for " + strings.Join(p.WaitingFor, ", ") +
+			" to set the new password; a stopped or fenced server sets it when it starts"
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil

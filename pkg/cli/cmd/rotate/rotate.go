@@ -78,10 +78,12 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	if l.IsWindows() {
-		return exit.Errorf(exit.Refused, "change it in Active Directory", "cannot choose a password for login %s: it is a Windows login", o.login)
+		return exit.Errorf(exit.Refused, "change it in Active Directory",
+			"cannot choose a password for login %s: it is a Windows login", o.login)
 	}
 	if secret, key, ours := l.PasswordSecret(); !ours {
-		return exit.Errorf(exit.Refused, fmt.Sprintf("write the new password into the key %s of Secret %s: the operator then sets it", key, secret),
+		return exit.Errorf(exit.Refused,
+			fmt.Sprintf("write the new password into the key %s of Secret %s: the operator then sets it", key, secret),
 			"cannot choose a password for login %s: spec.passwordSecretRef names your own Secret", o.login)
 	}
 	q := pending(l)
@@ -104,11 +106,22 @@ func pending(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
 
 // send asks and requests; nil without an error after a dry run.
 func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin) (*v1alpha1.Request, error) {
-	p := &change.Plan{Title: fmt.Sprintf("New password for login %s of %s/%s", o.login, o.Namespace, o.Name), Level: change.Outage}
-	p.Add("effect", "new connections with the old password fail until the application reads Secret %s again; open ones stay", l.ConnectionSecretName())
+	p := &change.Plan{
+		Title: fmt.Sprintf("New password for login %s of %s/%s", o.login, o.Namespace, o.Name),
+		Level: change.Outage,
+	}
+	p.Add("effect",
+		"new connections with the old password fail until the application reads Secret %s again; open ones stay",
+		l.ConnectionSecretName())
 	p.Add("pods", "those that take the Secret as environment variables must restart")
 	return o.Send(r, p, func() v1alpha1.Request {
-		return v1alpha1.Request{ID: change.NewID("rotate"), Kind: v1alpha1.RequestRotate, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+		return v1alpha1.Request{
+			ID:     change.NewID("rotate"),
+			Kind:   v1alpha1.RequestRotate,
+			Reason: o.Reason,
+			At:     o.Now(),
+			By:     o.WhoAmI(ctx),
+		}
 	}, func(q v1alpha1.Request) error { return o.Request(ctx, l, q) })
 }
 
@@ -127,14 +140,16 @@ func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLS
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result != v1alpha1.RequestRunning {
-			r.RequestID = id // not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
+			// not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
+			r.RequestID = id
 		}
 		switch {
 		case a.Result == v1alpha1.RequestDone:
 			t.Done("login %s has a new password, and Secret %s too", o.login, now.ConnectionSecretName())
 			return true, nil
 		case a.Result != v1alpha1.RequestRunning:
-			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "cannot change the password of login %s: %s", o.login, a.Message)
+			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name),
+				"cannot change the password of login %s: %s", o.login, a.Message)
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
 			return true, nil

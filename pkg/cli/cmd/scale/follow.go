@@ -12,10 +12,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// pending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for replicas that stay.
+// pending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for
+// replicas that stay.
 func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 	c := change.Condition(g, v1alpha1.ConditionRollingChange)
-	scaling := c.Status == metav1.ConditionTrue && (c.Reason == v1alpha1.ReasonScalingInProgress || c.Reason == v1alpha1.ReasonScalingWaits)
+	scaling := c.Status == metav1.ConditionTrue &&
+		(c.Reason == v1alpha1.ReasonScalingInProgress || c.Reason == v1alpha1.ReasonScalingWaits)
 	names := g.ReplicaNames()
 	switch {
 	case len(names) > len(g.Spec.Replicas) && !scaling:
@@ -49,7 +51,8 @@ func caughtUp(s *v1alpha1.ReplicaStatus) bool {
 	return change.InStep(&current)
 }
 
-// follow waits until the replicas that leave are gone, or the new ones are synchronized. before is the group as the user saw it.
+// follow waits until the replicas that leave are gone, or the new ones are synchronized. before is the
+// group as the user saw it.
 func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
 	t := o.Trail(r)
 	defer t.Stop()
@@ -88,7 +91,9 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1
 
 // progress reports what has happened since the user saw the group.
 func progress(t *change.Trail, before, now *v1alpha1.SQLServerAvailabilityGroup) {
-	if p := now.Status.PrimaryReplica; p != "" && before.Status.PrimaryReplica != "" && p != before.Status.PrimaryReplica {
+	if p := now.Status.PrimaryReplica; p != "" &&
+		before.Status.PrimaryReplica != "" &&
+		p != before.Status.PrimaryReplica {
 		t.Done("%s promoted", p)
 	}
 	for _, name := range slices.Backward(before.ReplicaNames()) {

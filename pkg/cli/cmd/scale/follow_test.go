@@ -9,7 +9,12 @@ import (
 func TestPending_IsAboutTheNewReplica(t *testing.T) {
 	t.Parallel()
 	for want, added := range map[string]v1alpha1.ReplicaStatus{
-		"":                            {Ready: true, Role: "SECONDARY", Connected: true, SynchronizationState: "SYNCHRONIZED"},
+		"": {
+			Ready:                true,
+			Role:                 "SECONDARY",
+			Connected:            true,
+			SynchronizationState: "SYNCHRONIZED",
+		},
 		"waiting for db-1 to respond": {State: "lost"},
 		"db-1 is starting: it exits":  {State: "starting", Message: "it exits"},
 		"db-1 is seeding":             {State: "seeding", Reachable: true, Message: "12%"},
@@ -19,7 +24,10 @@ func TestPending_IsAboutTheNewReplica(t *testing.T) {
 		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 		added.Name = "db-1"
 		// The rollout of the primary can wait for a person.
-		g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "db-0", Ready: true, Role: "PRIMARY", State: "online", Outdated: true}, added}
+		g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
+			{Name: "db-0", Ready: true, Role: "PRIMARY", State: "online", Outdated: true},
+			added,
+		}
 		if got := pending(g, false); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}

@@ -25,7 +25,10 @@ func count(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaSpec) boo
 func (o *Options) newPlan() *change.Plan {
 	g := o.Group
 	return &change.Plan{
-		Title: fmt.Sprintf("Scale %s/%s from %d to %s", g.Namespace, g.Name, len(g.Replicas()), humanize.Count(o.Replicas, "replica")), Level: change.Outage, Word: g.Name,
+		Title: fmt.Sprintf("Scale %s/%s from %d to %s",
+			g.Namespace, g.Name, len(g.Replicas()), humanize.Count(o.Replicas, "replica")),
+		Level: change.Outage,
+		Word:  g.Name,
 	}
 }
 
@@ -44,15 +47,19 @@ func (o *Options) planUp() *change.Plan {
 	if !synchronous(o.added(g)[0]) {
 		mode = "asynchronous"
 	}
-	p.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again", strings.Join(names, ", "), mode, newVolumes(g))
-	p.Add("effect", "every database is seeded from the primary, one replica at a time; clients keep writing, and the primary cannot truncate its transaction log until the new replicas have caught up")
+	p.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
+		strings.Join(names, ", "), mode, newVolumes(g))
+	p.Add("effect",
+		"every database is seeded from the primary, one replica at a time; clients keep writing, "+
+			"and the primary cannot truncate its transaction log until the new replicas have caught up")
 	if mode == "synchronous" {
 		p.Add("commits", "once they have caught up, commits may wait for them")
 	}
 	fenced, _ := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	for _, f := range fenced {
 		if slices.Contains(names, f.Replica) {
-			p.Add("fenced", "%s is still fenced, and joins only after: %s", f.Replica, o.Command("fence off", o.Name, f.Replica))
+			p.Add("fenced", "%s is still fenced, and joins only after: %s",
+				f.Replica, o.Command("fence off", o.Name, f.Replica))
 		}
 	}
 	p.Add("undo", "%s", o.back(have))
@@ -62,8 +69,13 @@ func (o *Options) planUp() *change.Plan {
 // planKeep is for replicas that the group has and the spec does not list.
 func (o *Options) planKeep() *change.Plan {
 	g := o.Group
-	p := &change.Plan{Title: fmt.Sprintf("Keep %s/%s at %s", g.Namespace, g.Name, humanize.Count(o.Replicas, "replica")), Level: change.Reversible, Undo: o.back(len(g.Spec.Replicas))}
-	p.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed", humanize.Names(g.ReplicaNames()[len(g.Spec.Replicas):]))
+	p := &change.Plan{
+		Title: fmt.Sprintf("Keep %s/%s at %s", g.Namespace, g.Name, humanize.Count(o.Replicas, "replica")),
+		Level: change.Reversible,
+		Undo:  o.back(len(g.Spec.Replicas)),
+	}
+	p.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed",
+		humanize.Names(g.ReplicaNames()[len(g.Spec.Replicas):]))
 	p.Add("undo", "%s", p.Undo)
 	return p
 }
@@ -84,12 +96,16 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	}
 	o.addRedundancy(p)
 	for _, d := range g.Status.OutsideDatabases {
-		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool { return !slices.Contains(leaving, name) })
+		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool {
+			return !slices.Contains(leaving, name)
+		})
 		if d.Reason == v1alpha1.ReasonOnPrimaryOnly && slices.Contains(leaving, g.Status.PrimaryReplica) {
 			on = append(on, g.Status.PrimaryReplica)
 		}
 		if len(on) > 0 {
-			p.Add("waits", "database %s on %s is not in the group: while that server responds, it is removed only after you add, drop or ignore the database", d.Name, humanize.Names(on))
+			p.Add("waits",
+				"database %s on %s is not in the group: while that server responds, it is removed only after you "+
+					"add, drop or ignore the database", d.Name, humanize.Names(on))
 		}
 	}
 	if slices.Contains(leaving, g.Spec.PreferredPrimary) {
@@ -156,7 +172,10 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	default:
 		p.Add("failover", "%d secondaries can still take over", n-1)
 	}
-	if n == 2 && count(after, witness) == 0 && count(before, synchronous)+count(before, witness) > 2 && g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
+	if n == 2 &&
+		count(after, witness) == 0 &&
+		count(before, synchronous)+count(before, witness) > 2 &&
+		g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		p.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
 	required := g.Spec.Durability == v1alpha1.DurabilityRequired

@@ -15,15 +15,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// addQuota says in the plan that a quota has no room for the new replicas. It does not refuse: they wait, and harm nothing.
+// addQuota says in the plan that a quota has no room for the new replicas. It does not refuse: they wait,
+// and harm nothing.
 func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 	var claims corev1.PersistentVolumeClaimList
-	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
+	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), client.MatchingLabels{
+		v1alpha1.LabelInstance: o.Name,
+	}); err != nil && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 	s, err := o.Shortage(ctx, p, o.demand(claims.Items))
 	if s != nil {
-		p.Add("quota", "the new replicas need %s more of %s, and ResourceQuota %s allows %s, of which %s are used: not all can start until it is raised to %s",
+		p.Add("quota",
+			"the new replicas need %s more of %s, and ResourceQuota %s allows %s, of which %s are used: "+
+				"not all can start until it is raised to %s",
 			&s.Need, s.Name, s.Quota, &s.Hard, &s.Used, &s.Total)
 	}
 	return err
@@ -41,7 +46,9 @@ func (o *Options) demand(claims []corev1.PersistentVolumeClaim) change.Demand {
 			demand.Add(q, "limits."+name)
 		}
 		for _, v := range grownVolumes(g) {
-			if slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return c.Name == v.Kind.ClaimName(g.ReplicaName(i)) }) {
+			if slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool {
+				return c.Name == v.Kind.ClaimName(g.ReplicaName(i))
+			}) {
 				continue
 			}
 			demand.Add(one, corev1.ResourcePersistentVolumeClaims)

@@ -71,7 +71,8 @@ func (o *Options) Run(ctx context.Context) error {
 
 func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if o.Replicas < 1 || o.Replicas > scaling.MaxReplicas {
-		return exit.Errorf(exit.Usage, fmt.Sprintf("use --replicas with 1 to %d", scaling.MaxReplicas), "an availability group cannot have %d replicas", o.Replicas)
+		return exit.Errorf(exit.Usage, fmt.Sprintf("use --replicas with 1 to %d", scaling.MaxReplicas),
+			"an availability group cannot have %d replicas", o.Replicas)
 	}
 	if err := o.Load(ctx); err != nil {
 		return err
@@ -81,7 +82,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 	g, have := o.Group, len(o.Group.Replicas())
 	if why := g.Reordered(); why != "" {
-		return exit.Errorf(exit.Refused, "restore the order of spec.replicas first", "cannot scale %s: in its spec, %s", o.Name, why)
+		return exit.Errorf(exit.Refused, "restore the order of spec.replicas first",
+			"cannot scale %s: in its spec, %s", o.Name, why)
 	}
 	switch {
 	case o.Replicas == len(g.Spec.Replicas) && o.needsConsentForFiles():
@@ -110,23 +112,32 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 func (o *Options) mayRemove(ctx context.Context) error {
 	g := o.Group
 	if o.Async {
-		return exit.Errorf(exit.Usage, "leave out --async", "--async applies only to new replicas, and %s has %d", o.Name, len(g.Replicas()))
+		return exit.Errorf(exit.Usage, "leave out --async", "--async applies only to new replicas, and %s has %d",
+			o.Name, len(g.Replicas()))
 	}
 	// Release 0.2.0 would stop observing the replicas that the spec lacks, and leave them in the group.
-	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
+	if err := installation.RequireRequestAPI(
+		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
+	); err != nil {
 		return err
 	}
 	if g.Status.InitializationComplete && len(g.KnownReplicas()) == 0 {
-		return exit.Errorf(exit.Incompatible, "check that the operator runs, and has version 0.3.0 or later: "+o.Command("version"),
+		return exit.Errorf(exit.Incompatible,
+			"check that the operator runs, and has version 0.3.0 or later: "+o.Command("version"),
 			"cannot remove replicas of %s: the operator has not recorded them", o.Name)
 	}
-	if all := g.Replicas(); count(all, witness) > count(o.list(g), witness) && count(all, synchronous) < 2 && g.Status.InitializationComplete {
-		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s", o.Name, o.Replicas, scaling.LoneWitness)
+	if all := g.Replicas(); count(all, witness) > count(o.list(g), witness) &&
+		count(all, synchronous) < 2 &&
+		g.Status.InitializationComplete {
+		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
+			o.Name, o.Replicas, scaling.LoneWitness)
 	}
 	secondaries := count(o.list(g), synchronous) - 1
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && int(*k) > secondaries {
-		return exit.Errorf(exit.Refused, fmt.Sprintf("set spec.requiredSynchronizedSecondariesToCommit to %d or less, or remove it", secondaries),
-			"cannot scale %s to %d: each commit must wait for %d of its synchronous secondaries, and it would have %d", o.Name, o.Replicas, *k, secondaries)
+		return exit.Errorf(exit.Refused,
+			fmt.Sprintf("set spec.requiredSynchronizedSecondariesToCommit to %d or less, or remove it", secondaries),
+			"cannot scale %s to %d: each commit must wait for %d of its synchronous secondaries, and it would have %d",
+			o.Name, o.Replicas, *k, secondaries)
 	}
 	return nil
 }
@@ -143,7 +154,8 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 	r.Plan = p.Lines
 	r.Request = request
 	before := o.Group
-	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s", o.Replicas, v1alpha1.AnnotationScaleDown)
+	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s",
+		o.Replicas, v1alpha1.AnnotationScaleDown)
 	if more := o.Replicas - len(before.Spec.Replicas); more > 0 {
 		would = fmt.Sprintf("spec.replicas: %d more", more)
 	}
@@ -160,8 +172,8 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 	return o.follow(ctx, r, before)
 }
 
-// edit changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation that it
-// produces is known.
+// edit changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation
+// that it produces is known.
 func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
 	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
 	consent.AllowDataLoss = o.givesUpFiles
@@ -171,7 +183,9 @@ func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error 
 	}
 	if len(preferred) > 0 {
 		g.Spec.PreferredPrimary = ""
-		g.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(g.Spec.PreferredPrimaries), func(name string) bool { return slices.Contains(preferred, name) })
+		g.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(g.Spec.PreferredPrimaries), func(name string) bool {
+			return slices.Contains(preferred, name)
+		})
 	}
 	g.Spec.Replicas = o.list(g)
 	if !removes {
@@ -186,7 +200,9 @@ func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error 
 // preferredThatLeave returns the preferred primaries among the replicas that are removed.
 func (o *Options) preferredThatLeave(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, _ := g.Spec.Preference()
-	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool { return !slices.Contains(o.leaving(), name) })
+	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool {
+		return !slices.Contains(o.leaving(), name)
+	})
 }
 
 // already: the spec has so many, and they are there, or on their way.
@@ -209,7 +225,10 @@ func (o *Options) list(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGRepl
 
 // added are the new ones: like the last one with data.
 func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
-	like := v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}
+	like := v1alpha1.AGReplicaSpec{
+		AvailabilityMode: v1alpha1.SynchronousCommit,
+		FailoverMode:     v1alpha1.FailoverAutomatic,
+	}
 	for _, x := range g.Replicas() {
 		if x.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			like = x

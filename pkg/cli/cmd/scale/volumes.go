@@ -9,13 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// grownVolumes returns the volumes of a new replica. Each is as large as the largest of its kind, which may have grown beyond the spec.
+// grownVolumes returns the volumes of a new replica. Each is as large as the largest of its kind, which
+// may have grown beyond the spec.
 func grownVolumes(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
 	all := g.Spec.Storage.AllVolumes()
 	for at := range all {
 		v := &all[at]
 		for i := range g.Status.ReplicaStatuses {
-			if has, err := resource.ParseQuantity(volumeOf(&g.Status.ReplicaStatuses[i], v.Kind).Requested); err == nil && has.Cmp(v.Size) > 0 {
+			if has, err := resource.ParseQuantity(
+				volumeOf(&g.Status.ReplicaStatuses[i], v.Kind).Requested,
+			); err == nil && has.Cmp(v.Size) > 0 {
 				v.Size = has
 			}
 		}

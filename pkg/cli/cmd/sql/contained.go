@@ -11,8 +11,8 @@ import (
 // msgNoDatabase refuses a login whose database cannot be opened.
 const msgNoDatabase = 4060
 
-// firstDatabase returns the database that the login names, which decides whether the session is inside a contained group. It is
-// empty for the server's master.
+// firstDatabase returns the database that the login names, which decides whether the session is inside a contained
+// group. It is empty for the server's master.
 func (o *Options) firstDatabase() string {
 	switch {
 	case o.contained == "" || o.Outside:
@@ -31,23 +31,27 @@ func (o *Options) otherSide(e *ag.Error) string {
 	case o.contained == "" || e.Kind != ag.ErrLogin || o.Outside:
 		return ""
 	case e.Has(msgNoDatabase):
-		return "the database must exist, be open to this login, and be readable on this replica; the group's own master is " + o.contained.Master()
+		return "the database must exist, be open to this login, and be readable on this replica; " +
+			"the group's own master is " + o.contained.Master()
 	case o.firstDatabase() == "":
-		return "with --replica the login is one of that server; for a login of the contained group, add -d " + o.contained.Master()
+		return "with --replica the login is one of that server; for a login of the contained group, add -d " +
+			o.contained.Master()
 	}
 	return "a contained group has logins of its own; for a login of the server, add --outside"
 }
 
-// onlyOutside is the hint for a failed batch with a statement that SQL Server refuses inside a contained group, or "". It reads the
-// batch, because the numbers of these errors are not documented.
+// onlyOutside is the hint for a failed batch with a statement that SQL Server refuses inside a contained group, or "".
+// It reads the batch, because the numbers of these errors are not documented.
 func (o *Options) onlyOutside(batch string) string {
 	if o.firstDatabase() == "" {
 		return ""
 	}
 	var before sqlcmd.Word
 	for w := range sqlcmd.Words(batch) {
-		if w.Is("sp_configure") || (w.Is("database") && slices.ContainsFunc([]string{"create", "alter", "drop", "restore"}, before.Is)) {
-			return "a contained group refuses most changes of databases and of the server's options; for those, add --outside"
+		if w.Is("sp_configure") ||
+			(w.Is("database") && slices.ContainsFunc([]string{"create", "alter", "drop", "restore"}, before.Is)) {
+			return "a contained group refuses most changes of databases and of the server's options; " +
+				"for those, add --outside"
 		}
 		before = w
 	}

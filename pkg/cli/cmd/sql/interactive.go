@@ -152,7 +152,9 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 		if count == 0 {
 			batch = append(batch, line)
 			count = 1
-			if !strings.HasSuffix(word, ";") || !stateAfter(batch).InCode() || sqlcmd.Incomplete(strings.Join(batch, "\n")) {
+			if !strings.HasSuffix(word, ";") ||
+				!stateAfter(batch).InCode() ||
+				sqlcmd.Incomplete(strings.Join(batch, "\n")) {
 				continue
 			}
 		}

@@ -29,7 +29,8 @@ func (o *Options) otherLogin(secret string, err error) string {
 	if e.Has(msgDisabled) && o.Login == "sa" && o.firstDatabase() != "" {
 		return o.enableInside()
 	}
-	if hint := o.otherSide(e); hint != "" && (o.Login != "sa" || (o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
+	if hint := o.otherSide(e); hint != "" &&
+		(o.Login != "sa" || (o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
 		return hint
 	}
 	if o.Login != "sa" || e.Kind != ag.ErrLogin {
@@ -47,17 +48,23 @@ func (o *Options) otherLogin(secret string, err error) string {
 
 const msgDisabled = 18470
 
-// enableInside is the way back into a contained group, whose sa the operator disables with the server's and never enables.
+// enableInside is the way back into a contained group, whose sa the operator disables with the server's
+// and never enables.
 func (o *Options) enableInside() string {
 	p := o.Factory.Program()
 	namespace, _, _ := o.Factory.Namespace() // the group was found in it
-	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'", v1alpha1.MachineKeySecretName(o.Name), namespace, v1alpha1.MachineKeyLoginEntry)
-	return fmt.Sprintf(`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
-		PasswordVariable, read, p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAByHand))
+	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'",
+		v1alpha1.MachineKeySecretName(o.Name), namespace, v1alpha1.MachineKeyLoginEntry)
+	return fmt.Sprintf(
+		`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
+		PasswordVariable,
+		read,
+		p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAByHand),
+	)
 }
 
-// password of every login comes from the environment, if it is there; or else that of sa from the Secret, and of another
-// login from the terminal.
+// password of every login comes from the environment, if it is there; or else that of sa from the Secret, and of
+// another login from the terminal.
 func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key string) (string, error) {
 	if v := o.Getenv(PasswordVariable); v != "" {
 		ui.WarnOfPasswordFlaw(o.Streams, PasswordVariable, v)

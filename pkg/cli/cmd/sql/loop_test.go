@@ -36,14 +36,15 @@ func (l *typist) Prompt(string) (string, error) {
 
 func (l *typist) AppendHistory(s string) { l.history = append(l.history, s) }
 
-// recorder is a server that remembers the batches; one that begins with FAIL fails in its last line, DROP is refused, STOP has
-// state 127, and LOSE ends the connection.
+// recorder is a server that remembers the batches; one that begins with FAIL fails in its last line, DROP is refused,
+// STOP has state 127, and LOSE ends the connection.
 type recorder struct{ batches []string }
 
 func (r *recorder) Stream(_ context.Context, batch string, into mssql.Sink) error {
 	r.batches = append(r.batches, strings.TrimSuffix(batch, "\n"))
 	if strings.HasPrefix(batch, "FAIL") {
-		_ = into.Notice(mssql.Notice{Number: 208, Class: 16, Line: int32(strings.Count(batch, "\n") + 1), Text: "no"}) // goes to a buffer
+		// goes to a buffer
+		_ = into.Notice(mssql.Notice{Number: 208, Class: 16, Line: int32(strings.Count(batch, "\n") + 1), Text: "no"})
 		return &ag.Error{Kind: ag.ErrMsg, Number: 208}
 	}
 	if strings.HasPrefix(batch, "DROP") {
@@ -88,20 +89,40 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 		"exit ends":                           {typed: "exit\nSELECT 1;", want: nil},
 		"exit within a batch is text":         {typed: "SELECT 1\nexit\nGO", want: []string{"SELECT 1\nexit"}},
 		"a semicolon inside a text sends not": {typed: "SELECT '\na;\n';", want: []string{"SELECT '\na;\n';"}},
-		"BEGIN and END are sent together": {typed: "IF 1 = 0\nBEGIN -- all\n  DELETE a;\n  SELECT CASE 1 WHEN 1 THEN 2 END;\n  DELETE b;\nEND;\nSELECT 1;",
-			want: []string{"IF 1 = 0\nBEGIN -- all\n  DELETE a;\n  SELECT CASE 1 WHEN 1 THEN 2 END;\n  DELETE b;\nEND;", "SELECT 1;"}},
-		"a procedure goes on to GO": {typed: "create or alter procedure p as\nDELETE a;\nDELETE b;\nGO\nSELECT 1;",
-			want: []string{"create or alter procedure p as\nDELETE a;\nDELETE b;", "SELECT 1;"}},
-		"a transaction and a name are no block": {typed: "BEGIN TRAN;\nDELETE [begin];\nCOMMIT;", want: []string{"BEGIN TRAN;", "DELETE [begin];", "COMMIT;"}},
-		"GO inside a text is text":              {typed: "SELECT '\nGO\n';", want: []string{"SELECT '\nGO\n';"}},
-		"a command inside a comment is text":    {typed: "/*\n:q\n*/\nSELECT 1;", want: []string{"/*\n:q\n*/\nSELECT 1;"}},
-		":r reads a file":                       {typed: ":r " + file + "\nGO", want: []string{"SELECT 7"}},
-		":r runs what stands before GO":         {typed: ":r " + two + "\nGO", want: []string{"SELECT 8", "SELECT 9;"}},
-		"lines typed before :r come first":      {typed: "SELECT\n:r " + file + "\nGO", want: []string{"SELECT\nSELECT 7"}},
-		"a variable":                            {typed: ":setvar a \"x y\"\nPRINT '$(A)';\nPRINT '$(b)';", want: []string{"PRINT 'x y';"}},
-		"without one $( is text":                {typed: "PRINT '$(A)';", want: []string{"PRINT '$(A)';"}},
-		"an unknown command is not for SQL":     {typed: ":nothing\nSELECT 1;", want: []string{"SELECT 1;"}},
-		"a missing file does not end the loop":  {typed: ":r /no/such/file\nSELECT 1;", want: []string{"SELECT 1;"}},
+		"BEGIN and END are sent together": {
+			typed: "IF 1 = 0\nBEGIN -- all\n  DELETE a;\n  SELECT CASE 1 WHEN 1 THEN 2 END;\n  DELETE b;\n" +
+				"END;\nSELECT 1;",
+			want: []string{
+				"IF 1 = 0\nBEGIN -- all\n  DELETE a;\n  SELECT CASE 1 WHEN 1 THEN 2 END;\n  DELETE b;\nEND;",
+				"SELECT 1;",
+			},
+		},
+		"a procedure goes on to GO": {
+			typed: "create or alter procedure p as\nDELETE a;\nDELETE b;\nGO\nSELECT 1;",
+			want:  []string{"create or alter procedure p as\nDELETE a;\nDELETE b;", "SELECT 1;"},
+		},
+		"a transaction and a name are no block": {
+			typed: "BEGIN TRAN;\nDELETE [begin];\nCOMMIT;",
+			want:  []string{"BEGIN TRAN;", "DELETE [begin];", "COMMIT;"},
+		},
+		"GO inside a text is text": {typed: "SELECT '\nGO\n';", want: []string{"SELECT '\nGO\n';"}},
+		"a command inside a comment is text": {
+			typed: "/*\n:q\n*/\nSELECT 1;",
+			want:  []string{"/*\n:q\n*/\nSELECT 1;"},
+		},
+		":r reads a file":               {typed: ":r " + file + "\nGO", want: []string{"SELECT 7"}},
+		":r runs what stands before GO": {typed: ":r " + two + "\nGO", want: []string{"SELECT 8", "SELECT 9;"}},
+		"lines typed before :r come first": {
+			typed: "SELECT\n:r " + file + "\nGO",
+			want:  []string{"SELECT\nSELECT 7"},
+		},
+		"a variable": {
+			typed: ":setvar a \"x y\"\nPRINT '$(A)';\nPRINT '$(b)';",
+			want:  []string{"PRINT 'x y';"},
+		},
+		"without one $( is text":               {typed: "PRINT '$(A)';", want: []string{"PRINT '$(A)';"}},
+		"an unknown command is not for SQL":    {typed: ":nothing\nSELECT 1;", want: []string{"SELECT 1;"}},
+		"a missing file does not end the loop": {typed: ":r /no/such/file\nSELECT 1;", want: []string{"SELECT 1;"}},
 	} {
 		s, _, _, _ := iostreams.Test()
 		o := &Options{Output: "text", Streams: s, LookupEnv: func(string) (string, bool) { return "", false }}
@@ -119,7 +140,9 @@ func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 	t.Parallel()
 	s, _, _, _ := iostreams.Test()
 	o := &Options{Output: "text", Streams: s}
-	typed := &typist{lines: []string{"CREATE LOGIN a WITH PASSWORD = 'x';", "select 1;", "alter login a with password='y';"}}
+	typed := &typist{
+		lines: []string{"CREATE LOGIN a WITH PASSWORD = 'x';", "select 1;", "alter login a with password='y';"},
+	}
 	if err := o.loop(t.Context(), typed, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +169,9 @@ func TestLoop_EndsWithItsConnection(t *testing.T) {
 	for _, typed := range []string{"LOSE it;", ":r " + file} {
 		s, _, _, _ := iostreams.Test()
 		r := &recorder{}
-		err := (&Options{Output: "text", Streams: s}).loop(t.Context(), &typist{lines: []string{typed, "SELECT 2;"}}, r, "demo-0")
+		err := (&Options{Output: "text", Streams: s}).loop(
+			t.Context(), &typist{lines: []string{typed, "SELECT 2;"}}, r, "demo-0",
+		)
 		if err == nil || !strings.Contains(err.Error(), "unknown whether the batch") {
 			t.Errorf("%s: %v", typed, err)
 		}
@@ -160,10 +185,13 @@ func TestLoop_PointsToExplainForAnErrorThatItKnows(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
 	o := &Options{program: "kubectl mssql", Output: "text", Streams: s}
-	if err := o.loop(t.Context(), &typist{lines: []string{"FAIL here;", "DROP DATABASE orders;"}}, &recorder{}, "demo-0"); err != nil {
+	if err := o.loop(t.Context(), &typist{
+		lines: []string{"FAIL here;", "DROP DATABASE orders;"},
+	}, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)
 	}
-	if got := errOut.String(); strings.Count(got, "hint:") != 1 || !strings.Contains(got, "kubectl mssql explain Msg 3752") {
+	if got := errOut.String(); strings.Count(got, "hint:") != 1 ||
+		!strings.Contains(got, "kubectl mssql explain Msg 3752") {
 		t.Error(got)
 	}
 }

@@ -23,9 +23,28 @@ func answer(t *testing.T, w writer) {
 		columns []mssql.Column
 		rows    [][]any
 	}{
-		{columns: []mssql.Column{col("name", "NVARCHAR"), col("name", "NVARCHAR"), col("", "VARBINARY"), col("price", "DECIMAL"), col("on", "BIT")},
-			rows: [][]any{{"NULL", nil, []byte{0x0a, 0xff}, json.Number("1.50"), true}, {"a,\"b\"\nc", "", nil, nil, false}}},
-		{columns: []mssql.Column{col("d", "DATE"), {Name: "t", Type: "TIME", Scale: 2}, {Name: "dt", Type: "DATETIME2", Scale: 2}, {Name: "dto", Type: "DATETIMEOFFSET", Scale: 2}}, rows: [][]any{{at, at, at, at}}},
+		{
+			columns: []mssql.Column{
+				col("name", "NVARCHAR"),
+				col("name", "NVARCHAR"),
+				col("", "VARBINARY"),
+				col("price", "DECIMAL"),
+				col("on", "BIT"),
+			},
+			rows: [][]any{
+				{"NULL", nil, []byte{0x0a, 0xff}, json.Number("1.50"), true},
+				{"a,\"b\"\nc", "", nil, nil, false},
+			},
+		},
+		{
+			columns: []mssql.Column{
+				col("d", "DATE"),
+				{Name: "t", Type: "TIME", Scale: 2},
+				{Name: "dt", Type: "DATETIME2", Scale: 2},
+				{Name: "dto", Type: "DATETIMEOFFSET", Scale: 2},
+			},
+			rows: [][]any{{at, at, at, at}},
+		},
 		{columns: []mssql.Column{col("nothing", "INT")}, rows: nil},
 	}
 	check := func(err error) {
@@ -187,9 +206,15 @@ func TestText_ShowsTheRowsOfASetThatIsCutShort(t *testing.T) {
 		then func(writer) error
 		want string
 	}{
-		"at the end":       {then: func(writer) error { return nil }, want: rows},
-		"before a message": {then: func(w writer) error { return w.Notice(mssql.Notice{Text: "bye"}) }, want: rows + "bye\n"},
-		"before another":   {then: func(w writer) error { return w.Columns([]mssql.Column{col("m", "INT")}) }, want: rows},
+		"at the end": {then: func(writer) error { return nil }, want: rows},
+		"before a message": {
+			then: func(w writer) error { return w.Notice(mssql.Notice{Text: "bye"}) },
+			want: rows + "bye\n",
+		},
+		"before another": {
+			then: func(w writer) error { return w.Columns([]mssql.Column{col("m", "INT")}) },
+			want: rows,
+		},
 	} {
 		s, _, out, _ := iostreams.Test()
 		w := newWriter(formatText, s)

@@ -65,8 +65,8 @@ func (s *script) progress() string {
 	return fmt.Sprintf("the script has run up to and including %s", s.done)
 }
 
-// send sends a batch once. The errors of the server are shown by the writer, in their place; what is returned names the last
-// one. A batch that was typed has no places.
+// send sends a batch once. The errors of the server are shown by the writer, in their place; what is returned names the
+// last one. A batch that was typed has no places.
 func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places, w writer) error {
 	parent := ctx
 	if o.Timeout > 0 {
@@ -81,15 +81,23 @@ func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch,
 	err := conn.Stream(ctx, b.Text, a)
 	switch {
 	case err != nil && parent.Err() != nil:
-		return exit.Errorf(exit.Interrupted, earlier(at), "interrupted%s; what the batch has committed is kept", inBatch(at))
+		return exit.Errorf(exit.Interrupted, earlier(at), "interrupted%s; what the batch has committed is kept",
+			inBatch(at))
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout", fmt.Errorf("%w%s", err, inBatch(at)))
+		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout",
+			fmt.Errorf("%w%s", err, inBatch(at)))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout:
-		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again", &lostError{cause: err, at: at.First()})
+		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again",
+			&lostError{cause: err, at: at.First()})
 	case a.stop != nil:
-		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s", a.stop.Number, stopState, a.place(*a.stop))
+		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s",
+			a.stop.Number, stopState, a.place(*a.stop))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg:
-		return exit.With(exit.Unexpected, o.onlyOutside(b.Text), &batchError{number: mssql.AsError(err).Number, place: a.place(a.failure), cause: err})
+		return exit.With(exit.Unexpected, o.onlyOutside(b.Text), &batchError{
+			number: mssql.AsError(err).Number,
+			place:  a.place(a.failure),
+			cause:  err,
+		})
 	case err != nil:
 		return fmt.Errorf("%w%s", err, inBatch(at))
 	case b.Exit:

@@ -61,13 +61,25 @@ func TestScript_ThatIsNotTextIsRefusedBeforeAnythingIsSent(t *testing.T) {
 	if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), file+": line 3 is not UTF-8") {
 		t.Errorf("%v", err)
 	}
-	if err := (&Options{Queries: []string{"SELECT '\xfc'"}, Variables: variablesAuto, Output: "text", Streams: s}).Run(t.Context()); exit.Of(err) != exit.Usage {
+	if err := (&Options{
+		Queries:   []string{"SELECT '\xfc'"},
+		Variables: variablesAuto,
+		Output:    "text",
+		Streams:   s,
+	}).Run(t.Context()); exit.Of(err) != exit.Usage {
 		t.Errorf("%v", err)
 	}
-	if err := (&Options{Files: []string{file}, Variables: variablesAuto, Encoding: "klingon", Output: "text", Streams: s}).Run(t.Context()); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), "klingon") {
+	if err := (&Options{
+		Files:     []string{file},
+		Variables: variablesAuto,
+		Encoding:  "klingon",
+		Output:    "text",
+		Streams:   s,
+	}).Run(t.Context()); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), "klingon") {
 		t.Errorf("%v", err)
 	}
-	if sent, _, err := call(t, &Options{Files: []string{file}, Encoding: "1252"}, ""); err != nil || sent != "SELECT 1|SELECT 'Zürich'" {
+	if sent, _, err := call(t, &Options{Files: []string{file}, Encoding: "1252"}, ""); err != nil ||
+		sent != "SELECT 1|SELECT 'Zürich'" {
 		t.Errorf("%v, %v", sent, err)
 	}
 }
@@ -76,7 +88,8 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"deploy.sql":          ":setvar Db \"orders\"\n:on error exit\nGO\nUSE [$(Db)];\nGO\n:r .\\tables\\all.sql\nGO\n",
+		"deploy.sql": ":setvar Db \"orders\"\n:on error exit\nGO\nUSE [$(Db)];\nGO\n" +
+			":r .\\tables\\all.sql\nGO\n",
 		"tables/all.sql":      ":r one.sql\n",
 		"tables/one.sql":      "CREATE TABLE $(Schema).one (a int)\n",
 		"bad.sql":             "SELECT 1\nGO\n:r tables/none.sql\n",
@@ -92,7 +105,12 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 		}
 	}
 	s, _, _, _ := iostreams.Test()
-	o := &Options{Files: []string{filepath.Join(dir, "deploy.sql")}, Variables: variablesAuto, Output: "text", Streams: s}
+	o := &Options{
+		Files:     []string{filepath.Join(dir, "deploy.sql")},
+		Variables: variablesAuto,
+		Output:    "text",
+		Streams:   s,
+	}
 	if err := o.variables.Parse("Schema=dbo"); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +129,12 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 		"bad.sql":             "line 3: file tables/none.sql is neither in the working directory nor beside the script",
 		"names-a-bad-one.sql": "windows.sql: line 1 is not UTF-8",
 	} {
-		err := (&Options{Files: []string{filepath.Join(dir, file)}, Variables: variablesAuto, Output: "text", Streams: s}).Run(t.Context())
+		err := (&Options{
+			Files:     []string{filepath.Join(dir, file)},
+			Variables: variablesAuto,
+			Output:    "text",
+			Streams:   s,
+		}).Run(t.Context())
 		if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", file, err)
 		}

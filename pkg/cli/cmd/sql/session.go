@@ -22,8 +22,8 @@ const leaveTimeout = 10 * time.Second
 // whether the session is inside the group.
 func (o *Options) ownDatabase() bool { return o.Database == "" && o.contained == "" }
 
-// enter changes to the database of -d. Without -d, a session inside a contained group changes to the default database of
-// its login, as any other session has done at the login.
+// enter changes to the database of -d. Without -d, a session inside a contained group changes to the default database
+// of its login, as any other session has done at the login.
 func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -48,8 +48,8 @@ func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// leave ends a session whose work returned ran, and returns the command's result. A script that leaves a transaction open
-// has failed. The script is nil for an interactive session.
+// leave ends a session whose work returned ran, and returns the command's result. A script that leaves a transaction
+// open has failed. The script is nil for an interactive session.
 func (o *Options) leave(ctx context.Context, conn mssql.Conn, s *script, ran error) error {
 	if _, lost := errors.AsType[*lostError](ran); lost {
 		return ran

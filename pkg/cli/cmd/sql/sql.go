@@ -118,8 +118,10 @@ file, or off), except those that contain a password.`,
 	fl.StringArrayVarP(&o.Queries, "query", "Q", nil, "T-SQL to run; can be repeated")
 	fl.StringArrayVarP(&o.Files, "input-file", "i", nil, "File with T-SQL, or - for standard input; can be repeated")
 	fl.StringArrayVarP(&o.Define, "variable", "v", nil, "Variable of the script, as NAME=value; can be repeated")
-	fl.StringVar(&o.Variables, "variables", variablesAuto, "Replace $(Name): auto (if the script or -v defines a variable), on (also from the environment) or off")
-	fl.StringVar(&o.Encoding, "encoding", "", "Encoding or code page of a file that is not UTF-8 and has no byte order mark, such as windows-1252")
+	fl.StringVar(&o.Variables, "variables", variablesAuto,
+		"Replace $(Name): auto (if the script or -v defines a variable), on (also from the environment) or off")
+	fl.StringVar(&o.Encoding, "encoding", "",
+		"Encoding or code page of a file that is not UTF-8 and has no byte order mark, such as windows-1252")
 	fl.StringVar(&o.Replica, "replica", "", "Replica to use; the primary by default")
 	fl.StringVarP(&o.Database, "database", "d", "", "Database to use; the default database of the login otherwise")
 	fl.BoolVar(&o.Outside, "outside", false, "Connect to the server itself, not inside its contained group")
@@ -144,7 +146,8 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 	if o.Encoding != "" {
 		if err := textfile.Known(o.Encoding); err != nil {
-			return exit.With(exit.Usage, "use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
+			return exit.With(exit.Usage,
+				"use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
 		}
 	}
 	if err := o.defineVariables(); err != nil {
@@ -180,7 +183,11 @@ func (o *Options) Run(ctx context.Context) error {
 }
 
 // target finds the pod and the Secret of sa's password.
-func (o *Options) target(ctx context.Context, c client.Client, ns string) (pod string, port int32, secret, key string, err error) {
+func (o *Options) target(
+	ctx context.Context,
+	c client.Client,
+	ns string,
+) (pod string, port int32, secret, key string, err error) {
 	var g v1alpha1.SQLServerAvailabilityGroup
 	err = c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g)
 	switch {
@@ -190,24 +197,30 @@ func (o *Options) target(ctx context.Context, c client.Client, ns string) (pod s
 			pod = g.Status.PrimaryReplica
 		}
 		if pod == "" {
-			return "", 0, "", "", exit.Errorf(exit.Refused, fmt.Sprintf("choose one with --replica (%s), or wait: %s", strings.Join(g.ReplicaNames(), ", "), o.Factory.Program().Command("status", o.Name, "-w")),
+			return "", 0, "", "", exit.Errorf(exit.Refused,
+				fmt.Sprintf("choose one with --replica (%s), or wait: %s",
+					strings.Join(g.ReplicaNames(), ", "), o.Factory.Program().Command("status", o.Name, "-w")),
 				"%s has no primary now", o.Name)
 		}
 		if !slices.Contains(g.ReplicaNames(), pod) {
-			return "", 0, "", "", exit.Errorf(exit.NotFound, "replicas: "+strings.Join(g.ReplicaNames(), ", "), "%s has no replica %s", o.Name, pod)
+			return "", 0, "", "", exit.Errorf(
+				exit.NotFound, "replicas: "+strings.Join(g.ReplicaNames(), ", "), "%s has no replica %s", o.Name, pod,
+			)
 		}
 		o.secondary = pod != g.Status.PrimaryReplica
 		secret, key = g.Spec.SAPasswordSecret(g.Name)
 		return pod, portOr(g.Spec.Port), secret, key, nil
 	case meta.IsNoMatchError(err):
-		return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(), "the operator is not installed in this cluster")
+		return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+			"the operator is not installed in this cluster")
 	case !apierrors.IsNotFound(err):
 		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
 	}
 	var i v1alpha1.SQLServerInstance
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &i); err != nil {
 		if apierrors.IsNotFound(err) {
-			return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().Command("status")+" lists all groups and instances",
+			return "", 0, "", "", exit.Errorf(exit.NotFound,
+				o.Factory.Program().Command("status")+" lists all groups and instances",
 				"there is no availability group or instance %s in namespace %s", o.Name, ns)
 		}
 		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
@@ -254,12 +267,17 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 	// and the kubelet, so the server's certificate adds nothing here.
 	d := &mssql.Dialer{AppName: "kubectl mssql sql", LoginTimeout: 15 * time.Second}
 	conn, err := d.Dial(dialCtx, tun.Addr(), mssql.Login{
-		User: o.Login, Database: o.firstDatabase(), OwnDatabase: o.ownDatabase(), ReadOnlyIntent: o.secondary,
-		Password: func(context.Context) (string, error) { return password, nil },
+		User:           o.Login,
+		Database:       o.firstDatabase(),
+		OwnDatabase:    o.ownDatabase(),
+		ReadOnlyIntent: o.secondary,
+		Password:       func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
 		tun.Close()
-		return nil, "", nil, exit.With(exit.Of(err), o.otherLogin(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err))
+		return nil, "", nil, exit.With(
+			exit.Of(err), o.otherLogin(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err),
+		)
 	}
 	return conn, pod, func() {
 		_ = conn.Close() // the session ends with its tunnel in any case

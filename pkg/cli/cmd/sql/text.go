@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// looked is how many rows decide the widths of the columns, and widest how long a value may be that counts. Later and longer
-// ones shift their own line only.
+// looked is how many rows decide the widths of the columns, and widest how long a value may be that counts. Later and
+// longer ones shift their own line only.
 const (
 	looked = 1000
 	widest = 256

@@ -63,7 +63,8 @@ func (o *Options) keptWarnings(v *sqlcmd.Variables, at func() string) *[]string 
 	v.Kept = func(name string) {
 		if !told[name] && o.inEnvironment(name) {
 			told[name] = true
-			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
+			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that "+
+				"variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
 		}
 	}
 	return &warnings

@@ -17,13 +17,21 @@ import (
 )
 
 func managed() *v1alpha1.BackupSpec {
-	return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: "https://s3.example.com"}}}
+	return &v1alpha1.BackupSpec{
+		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: "https://s3.example.com"}},
+	}
 }
 
 func healthySummary() *backup.Summary {
 	return &backup.Summary{
-		Mode: backup.ModeManaged, Store: "s3.example.com", Archive: "sales-k3v9x2", Known: true, Databases: 4,
-		From: before(30 * day), Until: before(12 * time.Second), LastFull: before(2 * day),
+		Mode:      backup.ModeManaged,
+		Store:     "s3.example.com",
+		Archive:   "sales-k3v9x2",
+		Known:     true,
+		Databases: 4,
+		From:      before(30 * day),
+		Until:     before(12 * time.Second),
+		LastFull:  before(2 * day),
 	}
 }
 
@@ -33,8 +41,14 @@ func refused(s *backup.Summary) *backup.Summary {
 	s.SpoolFiles = 11
 	s.SpoolBytes = 3 << 20
 	s.Problems = []backup.Problem{{
-		Severity: backup.SeverityFailing, Reason: "KeyRefused", Database: "orders", Message: "s3.example.com refuses the key (403)",
-		Remedy: "correct Secret s3-keys", Since: before(55 * time.Minute), LogPercent: 61, LogFullAt: now.Add(5 * time.Hour),
+		Severity:   backup.SeverityFailing,
+		Reason:     "KeyRefused",
+		Database:   "orders",
+		Message:    "s3.example.com refuses the key (403)",
+		Remedy:     "correct Secret s3-keys",
+		Since:      before(55 * time.Minute),
+		LogPercent: 61,
+		LogFullAt:  now.Add(5 * time.Hour),
 	}}
 	return s
 }
@@ -64,12 +78,22 @@ func older(in *status.Input, name string) {
 }
 
 func condition(in *status.Input, kind string, is metav1.ConditionStatus, reason, message string) {
-	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{Type: kind, Status: is, Reason: reason, Message: message})
+	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{
+		Type:    kind,
+		Status:  is,
+		Reason:  reason,
+		Message: message,
+	})
 }
 
 func tested(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
 	start := before(4 * day)
-	return &v1alpha1.RestoreTestResult{Result: result, Message: "exceeded quota", StartedAt: metav1.NewTime(start), CompletedAt: metav1.NewTime(start.Add(252 * time.Second))}
+	return &v1alpha1.RestoreTestResult{
+		Result:      result,
+		Message:     "exceeded quota",
+		StartedAt:   metav1.NewTime(start),
+		CompletedAt: metav1.NewTime(start.Add(252 * time.Second)),
+	}
 }
 
 func TestBackups_Screens(t *testing.T) {
@@ -81,72 +105,180 @@ func TestBackups_Screens(t *testing.T) {
 		change func(*status.Input)
 	}{
 		{name: "healthy", state: status.BackupsHealthy, change: func(*status.Input) {}},
-		{name: "the key is not saved", state: status.BackupsHealthy, change: func(in *status.Input) { in.RecoveryKeySaved = new(false) }},
-		{name: "the store refuses the key", state: status.BackupsFailing, change: func(in *status.Input) { refused(primarySummary(in)) }},
-		{name: "many databases fail for one cause", state: status.BackupsFailing, change: func(in *status.Input) {
-			s := refused(primarySummary(in))
-			general := backup.Problem{Severity: backup.SeverityFailing, Message: s.Problems[0].Message, Remedy: s.Problems[0].Remedy}
-			for i, name := range []string{"audit", "crm", "hr"} {
-				p := general
-				p.Database = name
-				p.Message = name + " cannot be restored to any time after 07:18"
-				p.LogPercent = 10 + 30*i
-				s.Problems = append(s.Problems, p)
-			}
-			s.Problems = append(s.Problems, general)
-			in.Reports["sales-1"].Backups.Problems = []backup.Problem{general}
-		}},
-		{name: "a secondary has a database of its own", state: status.BackupsHealthy, change: func(in *status.Input) {
-			s := in.Reports["sales-1"].Backups
-			s.Databases, s.From, s.Until = 1, before(3*day), before(4*time.Minute)
-		}},
-		{name: "the first full backup", state: status.BackupsWaiting, change: func(in *status.Input) {
-			*primarySummary(in) = backup.Summary{
-				Mode: backup.ModeManaged, Store: "s3.example.com", Known: true, Databases: 4, Waiting: 4,
-				Running: &backup.Progress{Database: "orders", Step: "full backup", Percent: 42},
-			}
-		}},
-		{name: "a new database", state: status.BackupsWaiting, change: func(in *status.Input) { primarySummary(in).Waiting = 1 }},
-		{name: "a note", state: status.BackupsHealthy, change: func(in *status.Input) {
-			primarySummary(in).Problems = []backup.Problem{{Severity: backup.SeverityNote, Message: "old backups cannot be deleted"}}
-		}},
-		{name: "not compared yet", state: status.BackupsUnknown, change: func(in *status.Input) { primarySummary(in).Known = false }},
-		{name: "the policy has not arrived", state: status.BackupsUnknown, change: func(in *status.Input) { *primarySummary(in) = backup.Summary{Mode: backup.ModeExternal, Known: true} }},
-		{name: "a secondary is silent", state: status.BackupsHealthy, change: func(in *status.Input) { delete(in.Reports, "sales-2") }},
-		{name: "an older primary", state: status.BackupsFailing, change: func(in *status.Input) { older(in, "sales-0") }},
-		{name: "an older secondary", state: status.BackupsHealthy, change: func(in *status.Input) { older(in, "sales-1") }},
-		{name: "no manager can be asked", state: status.BackupsUnknown, change: func(in *status.Input) {
-			in.Reports = map[string]managerapi.Report{}
-			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "all is well")
-		}},
-		{name: "only the operator knows of a problem", state: status.BackupsFailing, change: func(in *status.Input) {
-			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonRestoreUnproven, "no restore test has succeeded for 14 days")
-		}},
-		{name: "proven", state: status.BackupsHealthy, change: func(in *status.Input) {
-			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
-				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), Databases: []v1alpha1.ProvenDatabase{{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"}, {Name: "hr"}},
-			}
-		}},
-		{name: "a restore test runs after a failed one", state: status.BackupsHealthy, change: func(in *status.Input) {
-			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
-				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), LastFailure: tested(v1alpha1.RestoreTestFailed),
-				Current: &v1alpha1.RestoreTestRun{StartedAt: metav1.NewTime(before(time.Minute)), Message: "checking orders (1 of 4)"},
-			}
-		}},
-		{name: "a restore test was skipped", state: status.BackupsHealthy, change: func(in *status.Input) {
-			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Last: tested(v1alpha1.RestoreTestSkipped)}
-		}},
-		{name: "External", state: status.BackupsNotManaged, change: func(in *status.Input) {
-			in.Group.Spec.Backup = nil
-			condition(in, v1alpha1.ConditionDatabasesBackedUp, metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, "1 of 4 databases without a full backup: hr")
-		}},
-		{name: "DiscardLog", state: status.BackupsNotManaged, change: func(in *status.Input) { in.Group.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog} }},
+		{
+			name:   "the key is not saved",
+			state:  status.BackupsHealthy,
+			change: func(in *status.Input) { in.RecoveryKeySaved = new(false) },
+		},
+		{
+			name:   "the store refuses the key",
+			state:  status.BackupsFailing,
+			change: func(in *status.Input) { refused(primarySummary(in)) },
+		},
+		{
+			name:  "many databases fail for one cause",
+			state: status.BackupsFailing,
+			change: func(in *status.Input) {
+				s := refused(primarySummary(in))
+				general := backup.Problem{
+					Severity: backup.SeverityFailing,
+					Message:  s.Problems[0].Message,
+					Remedy:   s.Problems[0].Remedy,
+				}
+				for i, name := range []string{"audit", "crm", "hr"} {
+					p := general
+					p.Database = name
+					p.Message = name + " cannot be restored to any time after 07:18"
+					p.LogPercent = 10 + 30*i
+					s.Problems = append(s.Problems, p)
+				}
+				s.Problems = append(s.Problems, general)
+				in.Reports["sales-1"].Backups.Problems = []backup.Problem{general}
+			},
+		},
+		{
+			name:  "a secondary has a database of its own",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				s := in.Reports["sales-1"].Backups
+				s.Databases, s.From, s.Until = 1, before(3*day), before(4*time.Minute)
+			},
+		},
+		{
+			name:  "the first full backup",
+			state: status.BackupsWaiting,
+			change: func(in *status.Input) {
+				*primarySummary(in) = backup.Summary{
+					Mode:      backup.ModeManaged,
+					Store:     "s3.example.com",
+					Known:     true,
+					Databases: 4,
+					Waiting:   4,
+					Running:   &backup.Progress{Database: "orders", Step: "full backup", Percent: 42},
+				}
+			},
+		},
+		{
+			name:   "a new database",
+			state:  status.BackupsWaiting,
+			change: func(in *status.Input) { primarySummary(in).Waiting = 1 },
+		},
+		{
+			name:  "a note",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				primarySummary(in).Problems = []backup.Problem{{
+					Severity: backup.SeverityNote,
+					Message:  "old backups cannot be deleted",
+				}}
+			},
+		},
+		{
+			name:   "not compared yet",
+			state:  status.BackupsUnknown,
+			change: func(in *status.Input) { primarySummary(in).Known = false },
+		},
+		{
+			name:  "the policy has not arrived",
+			state: status.BackupsUnknown,
+			change: func(in *status.Input) {
+				*primarySummary(in) = backup.Summary{Mode: backup.ModeExternal, Known: true}
+			},
+		},
+		{
+			name:   "a secondary is silent",
+			state:  status.BackupsHealthy,
+			change: func(in *status.Input) { delete(in.Reports, "sales-2") },
+		},
+		{
+			name:   "an older primary",
+			state:  status.BackupsFailing,
+			change: func(in *status.Input) { older(in, "sales-0") },
+		},
+		{
+			name:   "an older secondary",
+			state:  status.BackupsHealthy,
+			change: func(in *status.Input) { older(in, "sales-1") },
+		},
+		{
+			name:  "no manager can be asked",
+			state: status.BackupsUnknown,
+			change: func(in *status.Input) {
+				in.Reports = map[string]managerapi.Report{}
+				condition(
+					in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
+					"all is well",
+				)
+			},
+		},
+		{
+			name:  "only the operator knows of a problem",
+			state: status.BackupsFailing,
+			change: func(in *status.Input) {
+				condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonRestoreUnproven,
+					"no restore test has succeeded for 14 days")
+			},
+		},
+		{
+			name:  "proven",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
+					LastSuccess: tested(v1alpha1.RestoreTestSucceeded),
+					Databases: []v1alpha1.ProvenDatabase{
+						{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"},
+						{Name: "hr"},
+					},
+				}
+			},
+		},
+		{
+			name:  "a restore test runs after a failed one",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
+					LastSuccess: tested(v1alpha1.RestoreTestSucceeded),
+					LastFailure: tested(v1alpha1.RestoreTestFailed),
+					Current: &v1alpha1.RestoreTestRun{
+						StartedAt: metav1.NewTime(before(time.Minute)),
+						Message:   "checking orders (1 of 4)",
+					},
+				}
+			},
+		},
+		{
+			name:  "a restore test was skipped",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Last: tested(v1alpha1.RestoreTestSkipped)}
+			},
+		},
+		{
+			name:  "External",
+			state: status.BackupsNotManaged,
+			change: func(in *status.Input) {
+				in.Group.Spec.Backup = nil
+				condition(in, v1alpha1.ConditionDatabasesBackedUp, metav1.ConditionFalse,
+					v1alpha1.ReasonFullBackupMissing,
+					"1 of 4 databases without a full backup: hr")
+			},
+		},
+		{
+			name:  "DiscardLog",
+			state: status.BackupsNotManaged,
+			change: func(in *status.Input) {
+				in.Group.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}
+			},
+		},
 	} {
 		in := backedUp()
 		c.change(&in)
 		d := status.Build(in)
-		if d.Backups.State != c.state || (c.state == status.BackupsFailing) != (len(d.Problems) == 1 && d.Problems[0].Code != "") || d.ExitCode != 0 {
-			t.Errorf("%s: state %s, want %s; exit code %d, problems %v", c.name, d.Backups.State, c.state, d.ExitCode, d.Problems)
+		if d.Backups.State != c.state ||
+			(c.state == status.BackupsFailing) != (len(d.Problems) == 1 && d.Problems[0].Code != "") ||
+			d.ExitCode != 0 {
+			t.Errorf("%s: state %s, want %s; exit code %d, problems %v",
+				c.name, d.Backups.State, c.state, d.ExitCode, d.Problems)
 		}
 		fmt.Fprintf(&all, "# %s\n%s\n", c.name, backupsText(in))
 	}
@@ -176,8 +308,14 @@ func TestBackups_TheNextTryIsThatOfTheStore(t *testing.T) {
 	in := backedUp()
 	s := refused(primarySummary(&in))
 	s.Problems[0].Severity = backup.SeverityNote
-	s.Problems = append(s.Problems, backup.Problem{Severity: backup.SeverityConflict, Reason: "ForeignLogBackups", Message: "a job", Remedy: "stop that job"})
-	if got := backupsText(in); !strings.Contains(got, "stop that job\n") || !strings.Contains(got, "correct Secret s3-keys; next try in 20s") {
+	s.Problems = append(s.Problems, backup.Problem{
+		Severity: backup.SeverityConflict,
+		Reason:   "ForeignLogBackups",
+		Message:  "a job",
+		Remedy:   "stop that job",
+	})
+	if got := backupsText(in); !strings.Contains(got, "stop that job\n") ||
+		!strings.Contains(got, "correct Secret s3-keys; next try in 20s") {
 		t.Error(got)
 	}
 }
@@ -185,8 +323,12 @@ func TestBackups_TheNextTryIsThatOfTheStore(t *testing.T) {
 func TestBackups_TheRemedyInTheConditionIsSaidOnce(t *testing.T) {
 	t.Parallel()
 	in := backedUp()
-	in.Group.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Message: "a job", Remedy: "stop it"}}}
-	condition(&in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupConflict, "a job; stop it")
+	in.Group.Status.Backup = &v1alpha1.BackupStatus{
+		Problems: []v1alpha1.BackupProblem{{Message: "a job", Remedy: "stop it"}},
+	}
+	condition(
+		&in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupConflict, "a job; stop it",
+	)
 	if got := backupsText(in); strings.Count(got, "stop it") != 1 {
 		t.Error(got)
 	}

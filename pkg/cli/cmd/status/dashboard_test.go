@@ -57,11 +57,29 @@ func TestDashboard_ShowsWhatMattersInEachState(t *testing.T) {
 	t.Parallel()
 	all := allSeen()
 	for name, want := range map[string][]string{
-		"blocked":         {"Why failover is blocked", "R13: the last primary does not answer", "kubectl mssql failover sales --to sales-1 --allow-data-loss"},
-		"failing-over":    {"sales-1 is to become the primary", "old primary fenced: proof of death +2s", "promoting sales-1, 3 of 4 databases recovered"},
-		"suspecting":      {"waiting for the suspicion against sales-0, 12s left"},
-		"seeding":         {"seeding 2/4 61% sync · seeding", "crm synchronized synchronized seeding", "crm copying 1.1TB of 1.8TB · 310MB/s", "2 of 4 synchronized"},
-		"fenced":          {"FENCED 3h", "sales-2 never R12: it is fenced", "kubectl mssql fence off sales sales-2", "send 38GB"},
+		"blocked": {
+			"Why failover is blocked",
+			"R13: the last primary does not answer",
+			"kubectl mssql failover sales --to sales-1 --allow-data-loss",
+		},
+		"failing-over": {
+			"sales-1 is to become the primary",
+			"old primary fenced: proof of death +2s",
+			"promoting sales-1, 3 of 4 databases recovered",
+		},
+		"suspecting": {"waiting for the suspicion against sales-0, 12s left"},
+		"seeding": {
+			"seeding 2/4 61% sync · seeding",
+			"crm synchronized synchronized seeding",
+			"crm copying 1.1TB of 1.8TB · 310MB/s",
+			"2 of 4 synchronized",
+		},
+		"fenced": {
+			"FENCED 3h",
+			"sales-2 never R12: it is fenced",
+			"kubectl mssql fence off sales sales-2",
+			"send 38GB",
+		},
 		"async":           {"async · lag 42s", "sales-2 loses ~42s R12: asynchronous", "configuration only"},
 		"paused":          {"If the primary fails now No automatic failover"},
 		"operator-down":   {"If the primary fails now No automatic failover"},

@@ -17,11 +17,21 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 	in := healthyScreen()
 	in.Group.Status.UndeclaredDatabases = []string{"audit", "crm", "hr", "web"}
 	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonLogBackupMissing, Message: "transaction logs fill the volume of sales-0: orders (30 %)",
+		Type:    v1alpha1.ConditionLogsBackedUp,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonLogBackupMissing,
+		Message: "transaction logs fill the volume of sales-0: orders (30 %)",
 	})
-	for verbose, want := range map[int]string{0: "not declared: audit, crm, hr and 1 more", 1: "not declared: audit, crm, hr, web"} {
+	for verbose, want := range map[int]string{
+		0: "not declared: audit, crm, hr and 1 more",
+		1: "not declared: audit, crm, hr, web",
+	} {
 		s, _, out, _ := iostreams.Test()
-		if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Verbose: verbose}); err != nil {
+		if err := writeText(out, s, status.Build(in), textOptions{
+			Now:     now,
+			Self:    program,
+			Verbose: verbose,
+		}); err != nil {
 			t.Fatal(err)
 		}
 		for _, text := range []string{want, "MSSQL3021", "orders (30 %)", "kubectl mssql resize sales --storage SIZE"} {
@@ -42,7 +52,9 @@ func TestStatus_NamesNoAddressForReadersWhereThereIsNone(t *testing.T) {
 		if err := writeText(out, s, d, textOptions{Now: now, Self: program, Width: width}); err != nil {
 			t.Fatal(err)
 		}
-		if d.ReadEndpoint != "" || strings.Contains(out.String(), "to read") || !strings.Contains(out.String(), "sales-rw") {
+		if d.ReadEndpoint != "" ||
+			strings.Contains(out.String(), "to read") ||
+			!strings.Contains(out.String(), "sales-rw") {
 			t.Errorf("%q in\n%s", d.ReadEndpoint, out)
 		}
 	}
@@ -54,12 +66,18 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	in.Group.Status.InitializationComplete = false
 	in.Group.Status.Phase = v1alpha1.PhasePending
 	in.Group.Status.Reason = "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
-	in.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary, Message: in.Group.Status.Reason}}
+	in.Group.Status.Conditions = []metav1.Condition{{
+		Type:    v1alpha1.ConditionAvailable,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonNoPrimary,
+		Message: in.Group.Status.Reason,
+	}}
 	s, _, out, _ := iostreams.Test()
 	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 		t.Fatal(err)
 	}
-	if _, problems, found := strings.Cut(out.String(), "Problems"); !found || !strings.Contains(problems, "Promote sales-1") {
+	if _, problems, found := strings.Cut(out.String(), "Problems"); !found ||
+		!strings.Contains(problems, "Promote sales-1") {
 		t.Errorf("no way out in\n%s", out)
 	}
 }
@@ -84,7 +102,8 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 	for _, a := range status.Build(in).Advice {
 		advice = append(advice, a.Text)
 	}
-	if text := strings.Join(advice, "\n"); !strings.Contains(text, "old data volume of sales-0") || strings.Contains(text, "Bring sales-0 back") {
+	if text := strings.Join(advice, "\n"); !strings.Contains(text, "old data volume of sales-0") ||
+		strings.Contains(text, "Bring sales-0 back") {
 		t.Errorf("people read\n%s", text)
 	}
 }
@@ -103,7 +122,9 @@ func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 		r.ForceRefusal = r.FailoverRefusal
 	}
 	text := fmt.Sprint(status.Build(in).Advice)
-	if !strings.Contains(text, "explain NoSafeCandidate") || !strings.Contains(text, "keep it") || strings.Contains(text, "blank") {
+	if !strings.Contains(text, "explain NoSafeCandidate") ||
+		!strings.Contains(text, "keep it") ||
+		strings.Contains(text, "blank") {
 		t.Errorf("people read\n%s", text)
 	}
 }

@@ -15,10 +15,16 @@ func TestEncryption_HasOneRow(t *testing.T) {
 	for want, c := range map[string]metav1.Condition{
 		"Encryption as said": {Status: "True", ObservedGeneration: 99},
 		"Encryption unknown: the reported state may be out of date": {Status: "True", ObservedGeneration: -1},
-		"Encryption in progress: as said":                           {Status: "False", Reason: v1alpha1.ReasonEncrypting},
-		"Encryption blocked; see Problems":                          {Status: "False", Reason: v1alpha1.ReasonRecoveryKeyNotSaved},
-		"Encryption unknown: as said":                               {Status: "Unknown"},
-		"Encryption unknown: the operator has not reported":         {},
+		"Encryption in progress: as said": {
+			Status: "False",
+			Reason: v1alpha1.ReasonEncrypting,
+		},
+		"Encryption blocked; see Problems": {
+			Status: "False",
+			Reason: v1alpha1.ReasonRecoveryKeyNotSaved,
+		},
+		"Encryption unknown: as said":                       {Status: "Unknown"},
+		"Encryption unknown: the operator has not reported": {},
 	} {
 		for _, v := range bothKinds() {
 			if screen := shown(t, v)["status"]; strings.Contains(screen, "Encryption") {
@@ -30,7 +36,8 @@ func TestEncryption_HasOneRow(t *testing.T) {
 			if c.Status != "" {
 				meta.SetStatusCondition(v.StatusFields().Conditions, c)
 			}
-			if screen := shown(t, v)["status"]; !strings.Contains(strings.Join(strings.Fields(screen), " "), want) || strings.Count(screen, "as said") > 1 {
+			if screen := shown(t, v)["status"]; !strings.Contains(strings.Join(strings.Fields(screen), " "), want) ||
+				strings.Count(screen, "as said") > 1 {
 				t.Errorf("want %q once in\n%s", want, screen)
 			}
 		}

@@ -19,28 +19,49 @@ func fleet(t testing.TB, n int) *clitest.API {
 	t.Helper()
 	objects := []runtime.Object{operator()}
 	for i := range n {
-		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprintf("team-%d", i), Name: "sales"}}
+		g := &v1alpha1.SQLServerAvailabilityGroup{
+			ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprintf("team-%d", i), Name: "sales"},
+		}
 		st := &g.Status
 		st.Phase = v1alpha1.PhaseHealthy
 		st.PrimaryReplica = "sales-0"
 		st.InitializationComplete = true
 		for _, kind := range []string{
-			v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionConfigured, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionDatabasesReady,
-			v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionCertificatesCurrent,
+			v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionConfigured,
+			v1alpha1.ConditionFailoverReady, v1alpha1.ConditionDatabasesReady,
+			v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionServerObjectsInSync,
+			v1alpha1.ConditionCertificatesCurrent,
 		} {
-			st.Conditions = append(st.Conditions, metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: strings.Repeat("word ", 20)})
+			st.Conditions = append(st.Conditions, metav1.Condition{
+				Type:    kind,
+				Status:  metav1.ConditionTrue,
+				Reason:  v1alpha1.ReasonAsExpected,
+				Message: strings.Repeat("word ", 20),
+			})
 		}
 		for r, role := range []string{"PRIMARY", "SECONDARY", "SECONDARY"} {
-			g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
+			g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+				FailoverMode:     v1alpha1.FailoverAutomatic,
+			})
 			st.ReplicaStatuses = append(st.ReplicaStatuses, v1alpha1.ReplicaStatus{
-				Name: g.ReplicaName(r), Role: role, AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized",
-				Ready: true, Reachable: true, FailoverReady: r > 0, SynchronizationState: "SYNCHRONIZED",
+				Name:                 g.ReplicaName(r),
+				Role:                 role,
+				AvailabilityMode:     v1alpha1.SynchronousCommit,
+				State:                "synchronized",
+				Ready:                true,
+				Reachable:            true,
+				FailoverReady:        r > 0,
+				SynchronizationState: "SYNCHRONIZED",
 			})
 		}
 		if i%3 == 0 {
 			st.Phase = v1alpha1.PhaseDegraded
 			st.Reason = "sales-2 is not ready"
-			st.ReplicaStatuses[2] = v1alpha1.ReplicaStatus{Name: "sales-2", AvailabilityMode: v1alpha1.SynchronousCommit}
+			st.ReplicaStatuses[2] = v1alpha1.ReplicaStatus{
+				Name:             "sales-2",
+				AvailabilityMode: v1alpha1.SynchronousCommit,
+			}
 			st.Conditions[5].Status, st.Conditions[5].Reason = metav1.ConditionFalse, v1alpha1.ReasonOnPrimaryOnly
 		}
 		objects = append(objects, g)
@@ -62,7 +83,14 @@ func TestList_RequestsDoNotGrowWithTheFleet(t *testing.T) {
 		for _, r := range a.Requests() {
 			count[r.Verb+" "+r.Resource]++
 		}
-		want := map[string]int{"list sqlserveravailabilitygroups": 1, "list sqlserverdatabases": 1, "list sqlserverinstances": 1, "list sqlserverlogins": 1, "list deployments": 1, "get leases": 1}
+		want := map[string]int{
+			"list sqlserveravailabilitygroups": 1,
+			"list sqlserverdatabases":          1,
+			"list sqlserverinstances":          1,
+			"list sqlserverlogins":             1,
+			"list deployments":                 1,
+			"get leases":                       1,
+		}
 		if !maps.Equal(count, want) {
 			t.Errorf("%d groups: requests %v, want %v", n, count, want)
 		}

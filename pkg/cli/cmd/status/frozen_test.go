@@ -68,7 +68,11 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 			servers := &frozenPrimary{primary: g.Status.PrimaryReplica, leaseAged: make(chan struct{})}
 
 			getLease := func(
-				ctx context.Context, c client.WithWatch, key client.ObjectKey, into client.Object, _ ...client.GetOption,
+				ctx context.Context,
+				c client.WithWatch,
+				key client.ObjectKey,
+				into client.Object,
+				_ ...client.GetOption,
 			) error {
 				lease, isLease := into.(*coordinationv1.Lease)
 				if !isLease || key.Name != v1alpha1.LeaseName(g.Name) {

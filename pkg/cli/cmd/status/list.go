@@ -26,7 +26,8 @@ func NewList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
   %[1]s list -A -o jsonpath='{range .items[?(@.level!="ok")]}{.namespace}/{.name}{"\n"}{end}'`, f.Name()),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return exit.Errorf(exit.Usage, f.Program().Command("status", args[0]), "list takes no arguments, got %q", args[0])
+				return exit.Errorf(exit.Usage, f.Program().Command("status", args[0]),
+					"list takes no arguments, got %q", args[0])
 			}
 			return nil
 		},

@@ -36,7 +36,9 @@ type Options struct {
 // addFlags adds the flags of status.
 func (o *Options) addFlags(cmd *cobra.Command) {
 	o.addListFlags(cmd)
-	cmd.Flags().CountVarP(&o.Verbose, "verbose", "v", "Show more. -v: every database, conditions, certificates, the disruption budget; -vv: also the Lease, mssql.conf and events")
+	cmd.Flags().CountVarP(&o.Verbose, "verbose", "v",
+		"Show more. -v: every database, conditions, certificates, the disruption budget; -vv: also the Lease, "+
+			"mssql.conf and events")
 }
 
 // addListFlags adds the flags that status and list share.
@@ -61,9 +63,11 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.Name != "" && o.AllNamespaces:
 		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
 	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q", o.Until)
+		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q",
+			o.Until)
 	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative", o.Timeout)
+		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
+			o.Timeout)
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	}
@@ -109,7 +113,11 @@ func (x *oneScreen) options() textOptions {
 		width = 0
 	}
 	return textOptions{
-		Width: width, Color: x.o.Streams.ColorOut(), Verbose: x.o.Verbose, Now: x.now, Self: x.o.Factory.Program(),
+		Width:   width,
+		Color:   x.o.Streams.ColorOut(),
+		Verbose: x.o.Verbose,
+		Now:     x.now,
+		Self:    x.o.Factory.Program(),
 	}
 }
 

@@ -35,21 +35,26 @@ import (
 
 // badReasons has each state of a condition that is a problem, with its reasons.
 var badReasons = map[string]string{
-	"Available=False":                 "NoPrimary CommitsBlocked ServiceLeadsElsewhere ClosedForCutover NodeNotReady Moving ServerNameMismatch LoginFailed",
+	"Available=False": "NoPrimary CommitsBlocked ServiceLeadsElsewhere ClosedForCutover NodeNotReady " +
+		"Moving ServerNameMismatch LoginFailed",
 	"Available=Unknown":               "CommitsSlow",
 	"BackupsHealthy=False":            "BackupsMissing BackupsFailing BackupConflict RestoreUnproven ManagerTooOld",
 	"BootstrapFailed=True":            "BootstrapAttemptsUsedUp ReplicaNotJoined",
 	"CertificatesCurrent=False":       "CertificateExpires CertificateRotationFailed",
 	"ConfigurationCommitPending=True": "ConfigurationCommitPending",
-	"Configured=False": "SecretMissing SecretKeyMissing WeakPassword ImagePullFailed Unschedulable ServerDoesNotStart InvalidSpec InvalidAnnotation " +
-		"ContainerConfigError VolumePending NameTaken PreviousPodEndNotProven CertificateFailed ControllerError ServerHindered VolumeLost PodRefused " +
+	"Configured=False": "SecretMissing SecretKeyMissing WeakPassword ImagePullFailed Unschedulable " +
+		"ServerDoesNotStart InvalidSpec InvalidAnnotation " +
+		"ContainerConfigError VolumePending NameTaken PreviousPodEndNotProven CertificateFailed ControllerError " +
+		"ServerHindered VolumeLost PodRefused " +
 		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes",
-	"Configured=True":            "InvisibleCharacter",
-	"DatabasesJoined=False":      "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown OnAnotherReplica Stranded InitFailed",
-	"DatabasesReady=False":       "DatabasesMissing SeedingFailed InUse NoSpace",
-	"DefinitionOutdated=True":    "DefinitionOutdated",
-	"Degraded=True":              "NoPrimary ReplicasMissing ReplicasBehind VolumeFull Starting",
-	"FailoverBlocked=True":       "NoSafeCandidate NotEnoughAnswers OldPrimaryNotFenced AllCandidatesUnsynchronized AutomaticFailoverOff WriteLeaseUnusable",
+	"Configured=True": "InvisibleCharacter",
+	"DatabasesJoined=False": "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown " +
+		"OnAnotherReplica Stranded InitFailed",
+	"DatabasesReady=False":    "DatabasesMissing SeedingFailed InUse NoSpace",
+	"DefinitionOutdated=True": "DefinitionOutdated",
+	"Degraded=True":           "NoPrimary ReplicasMissing ReplicasBehind VolumeFull Starting",
+	"FailoverBlocked=True": "NoSafeCandidate NotEnoughAnswers OldPrimaryNotFenced AllCandidatesUnsynchronized " +
+		"AutomaticFailoverOff WriteLeaseUnusable",
 	"FailoverReady=False":        "NoSafeCandidate InvalidAnnotation",
 	"ImageReady=False":           "ImagePullFailed Downgrade NotSQLServer EditionNotInVersion",
 	"LogsBackedUp=False":         "LogBackupMissing",
@@ -61,7 +66,8 @@ var badReasons = map[string]string{
 	"RecoveryBlocked=True":       "AttemptsUsedUp VolumeLost VolumeDamaged",
 	"Restored=False":             "ServerRestoreBlocked NewerArchive RestoreIncomplete StandbyBehind SourceSilent",
 	"RollingChange=True":         "RolloutWaits ScalingWaits DrainWaits",
-	"ServerObjectsInSync=False":  "LoginsDiffer SourceIncomplete ManagerLoginFailed ManagerOutdated JobsDiffer LoginChangeLost BackupJobsIdle CopyingFailed",
+	"ServerObjectsInSync=False": "LoginsDiffer SourceIncomplete ManagerLoginFailed ManagerOutdated JobsDiffer " +
+		"LoginChangeLost BackupJobsIdle CopyingFailed",
 	"SettingsIgnored=True":       "SettingsIgnored",
 	"StoragePressure=True":       "VolumeFilling GrowthLimitReached DatabaseNearLimit",
 	"StorageResizing=False":      "ExpansionUnsupported",
@@ -74,13 +80,18 @@ var badReasons = map[string]string{
 var notInBadReasons = map[string]string{
 	"derived from other conditions": "Ready Healthy Progressing Reconciling Stalled ProblemFound",
 	"a note in the row on backups":  "DatabasesBackedUp FullBackupMissing BackupsUnknown FirstBackupPending",
-	"in order, or in progress": "AllGood AsExpected Initializing NotInitialized NotBlocked Joining Paused ResizeInProgress ResizeComplete RolloutInProgress " +
-		"RolloutComplete RotatingCertificates CheckingImage NodeDraining ScalingInProgress RestoringServer RestoreSkipped ServerRestored Standby CuttingOver " +
+	"in order, or in progress": "AllGood AsExpected Initializing NotInitialized NotBlocked Joining Paused " +
+		"ResizeInProgress ResizeComplete RolloutInProgress " +
+		"RolloutComplete RotatingCertificates CheckingImage NodeDraining ScalingInProgress RestoringServer " +
+		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
 	"of a request": "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
-	"of a database or a login": "Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers Renamed RoleRefused StatementFailed InitBlocked " +
-		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap ImportNeedsCertificate RestoreStalled WaitingForLastBackup NotFollowing LoginRefused SecretRefused " +
-		"DatabaseUnsafe Replacing Restoring RestoreBlocked RestoreFailed DatabaseExists DatabaseUnusable DatabaseOffline DatabaseRecovering MasterKeyReady MasterKeyBlocked",
+	"of a database or a login": "Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers " +
+		"Renamed RoleRefused StatementFailed InitBlocked " +
+		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap ImportNeedsCertificate " +
+		"RestoreStalled WaitingForLastBackup NotFollowing LoginRefused SecretRefused " +
+		"DatabaseUnsafe Replacing Restoring RestoreBlocked RestoreFailed DatabaseExists DatabaseUnusable " +
+		"DatabaseOffline DatabaseRecovering MasterKeyReady MasterKeyBlocked",
 }
 
 func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
@@ -146,7 +157,9 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		t.Fatal(err)
 	}
 	v.NoteProblems(now)
-	objects := fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).WithObjects(append(more, v.Object())...).
+	objects := fake.NewClientBuilder().WithScheme(scheme).
+		WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).
+		WithObjects(append(more, v.Object())...).
 		WithInterceptorFuncs(calls).Build()
 	c := &status.Collector{Client: objects, Source: away{}, Asker: away{}, Namespace: "prod", Self: program}
 	seen, err := c.Look(t.Context(), v.Meta().Name)
@@ -168,7 +181,11 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		t.Fatal(err)
 	}
 	all["list"] = out.String() + warnings.String()
-	ch := check.Checker{Client: objects, Self: program, Server: func(context.Context) (check.Server, error) { return check.Server{}, nil }}
+	ch := check.Checker{
+		Client: objects,
+		Self:   program,
+		Server: func(context.Context) (check.Server, error) { return check.Server{}, nil },
+	}
 	for _, r := range ch.Installed(t.Context(), "prod", "") {
 		if r.Status == check.Warn && r.Code != "" && r.Code != check.CodeUnseen {
 			all["check"] += r.Message + "\n"
@@ -200,7 +217,12 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 				}
 				t.Run(fmt.Sprint(v.Meta().Name, " ", state, " ", reason), func(t *testing.T) {
 					const message = "what the operator has found"
-					meta.SetStatusCondition(v.StatusFields().Conditions, metav1.Condition{Type: condition, Status: metav1.ConditionStatus(value), Reason: reason, Message: message})
+					meta.SetStatusCondition(v.StatusFields().Conditions, metav1.Condition{
+						Type:    condition,
+						Status:  metav1.ConditionStatus(value),
+						Reason:  reason,
+						Message: message,
+					})
 					name := reason
 					listed := reason
 					switch condition {
@@ -217,7 +239,10 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 					wantOn(t, all, message, "status", "dashboard", "check")
 					wantOn(t, all, name, "kubectl get")
 					wantOn(t, all, listed, "list")
-					wantOn(t, map[string]string{"status": all["status"], "list": strings.Join(strings.Fields(all["list"]), " ")}, "! prod/", "status", "list")
+					wantOn(t, map[string]string{
+						"status": all["status"],
+						"list":   strings.Join(strings.Fields(all["list"]), " "),
+					}, "! prod/", "status", "list")
 				})
 			}
 		}
@@ -229,8 +254,16 @@ func TestProblems_NoneWhileAllIsWell(t *testing.T) {
 	for _, v := range bothKinds() {
 		for _, c := range []metav1.Condition{
 			{Type: v1alpha1.ConditionProblemFound, Status: metav1.ConditionTrue, Message: "solved by now"},
-			{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRolloutInProgress},
-			{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonResizeComplete},
+			{
+				Type:   v1alpha1.ConditionRollingChange,
+				Status: metav1.ConditionTrue,
+				Reason: v1alpha1.ReasonRolloutInProgress,
+			},
+			{
+				Type:   v1alpha1.ConditionStorageResizing,
+				Status: metav1.ConditionFalse,
+				Reason: v1alpha1.ReasonResizeComplete,
+			},
 			{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonJoining},
 		} {
 			meta.SetStatusCondition(v.StatusFields().Conditions, c)
@@ -245,7 +278,10 @@ func TestProblems_DifferentBuilds(t *testing.T) {
 	t.Parallel()
 	g, _ := group()
 	g.Status.ReplicaStatuses[1].Version = "16.0.1.1"
-	meta.SetStatusCondition(&g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse})
+	meta.SetStatusCondition(&g.Status.Conditions, metav1.Condition{
+		Type:   v1alpha1.ConditionRollingChange,
+		Status: metav1.ConditionFalse,
+	})
 	all := shown(t, server.Of(g))
 	wantOn(t, all, "sales-1 runs 16.0.1.1", "status", "dashboard", "check")
 	wantOn(t, all, "DifferentBuilds", "list", "kubectl get")
@@ -256,7 +292,12 @@ func TestProblems_OfADeclaredDatabase(t *testing.T) {
 	for _, v := range bothKinds() {
 		d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop"}}
 		d.Spec.ServerRef.Name = v.Meta().Name
-		d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonInitFailed, Message: "line 3"}}
+		d.Status.Conditions = []metav1.Condition{{
+			Type:    v1alpha1.ConditionDegraded,
+			Status:  metav1.ConditionTrue,
+			Reason:  v1alpha1.ReasonInitFailed,
+			Message: "line 3",
+		}}
 		all := shown(t, v, d)
 		wantOn(t, all, "database shop: line 3", "status", "dashboard", "check")
 		wantOn(t, all, v1alpha1.ReasonInitFailed, "list")
@@ -266,7 +307,11 @@ func TestProblems_OfADeclaredDatabase(t *testing.T) {
 
 func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 	t.Parallel()
-	for state, reason := range map[string]string{"SUSPECT": v1alpha1.ReasonDatabaseUnusable, "RECOVERING": v1alpha1.ReasonDatabaseRecovering, "OFFLINE": v1alpha1.ReasonDatabaseOffline} {
+	for state, reason := range map[string]string{
+		"SUSPECT":    v1alpha1.ReasonDatabaseUnusable,
+		"RECOVERING": v1alpha1.ReasonDatabaseRecovering,
+		"OFFLINE":    v1alpha1.ReasonDatabaseOffline,
+	} {
 		both := bothKinds()
 		list := []v1alpha1.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
 		both[0].Group.Status.UnavailableDatabases = list
@@ -275,11 +320,14 @@ func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 			all := shown(t, v)
 			wantOn(t, all, "database shop is "+state, "status", "dashboard", "check")
 			wantOn(t, all, reason, "list", "kubectl get")
-			if first, _, _ := strings.Cut(all["status"], "\n"); strings.Contains(first, "shop is "+state) == (state == "OFFLINE") {
+			if first, _, _ := strings.Cut(all["status"], "\n"); strings.Contains(first,
+				"shop is "+state) == (state == "OFFLINE") {
 				t.Errorf("%s: the verdict is %q", state, first)
 			}
 		}
-		if d := status.BuildInstance(status.InstanceInput{Instance: both[1].Instance}); (d.ExitCode == 8) == (state == "OFFLINE") {
+		if d := status.BuildInstance(status.InstanceInput{
+			Instance: both[1].Instance,
+		}); (d.ExitCode == 8) == (state == "OFFLINE") {
 			t.Errorf("%s: exit code %d", state, d.ExitCode)
 		}
 	}
@@ -290,7 +338,12 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 	released.Check(t, "problems", func(t *testing.T, r *released.Release) {
 		v := bothKinds()[1]
 		s := &v.Instance.Status
-		s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonWeakPassword, Message: "too short"}}
+		s.Conditions = []metav1.Condition{{
+			Type:    v1alpha1.ConditionConfigured,
+			Status:  metav1.ConditionFalse,
+			Reason:  v1alpha1.ReasonWeakPassword,
+			Message: "too short",
+		}}
 		if strings.Contains(shown(t, v)["check"], "too short") {
 			r.Broken("check passes beside a problem", "it warns")
 		}
@@ -308,7 +361,10 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 	t.Parallel()
 	for phase, limited := range map[ag.OperationPhase]bool{ag.PhasePromoting: true, ag.PhasePublishing: false} {
-		d := status.Document{Phase: string(v1alpha1.PhaseSwitchingOver), Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now}}
+		d := status.Document{
+			Phase:     string(v1alpha1.PhaseSwitchingOver),
+			Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
+		}
 		if got := d.Verdict(now, true).Text(); strings.Contains(got, "at most") != limited {
 			t.Errorf("%s: %s", phase, got)
 		}
@@ -323,13 +379,20 @@ func TestProblems_AllScreensSayThatTheyCouldNotListDatabasesAndLogins(t *testing
 		"you are not allowed to list them": apierrors.NewForbidden(schema.GroupResource{}, "", nil),
 		"":                                 &meta.NoKindMatchError{}, // an older operator has none
 	} {
-		fails := interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-			switch list.(type) {
-			case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
-				return err
-			}
-			return c.List(ctx, list, opts...)
-		}}
+		fails := interceptor.Funcs{
+			List: func(
+				ctx context.Context,
+				c client.WithWatch,
+				list client.ObjectList,
+				opts ...client.ListOption,
+			) error {
+				switch list.(type) {
+				case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
+					return err
+				}
+				return c.List(ctx, list, opts...)
+			},
+		}
 		for _, v := range bothKinds() {
 			all := shownThrough(t, fails, v)
 			for _, screen := range []string{"status", "list"} {

@@ -38,7 +38,12 @@ func TestJSON_HoldsAllThatTheTextShows(t *testing.T) {
 		var screen [2]strings.Builder
 		for i, x := range []status.Document{d, read} {
 			s, _, _, _ := iostreams.Test()
-			if err := writeText(&screen[i], s, x, textOptions{Now: now, Self: program, Width: 100, Verbose: 2}); err != nil {
+			if err := writeText(&screen[i], s, x, textOptions{
+				Now:     now,
+				Self:    program,
+				Width:   100,
+				Verbose: 2,
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -45,7 +45,11 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	g.Namespace = "prod"
 	g.Name = "sales"
 	for range 3 {
-		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true})
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
+			AvailabilityMode:  v1alpha1.SynchronousCommit,
+			FailoverMode:      v1alpha1.FailoverAutomatic,
+			ReadableSecondary: true,
+		})
 	}
 	for _, n := range []string{"audit", "crm", "hr", "orders"} {
 		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: n})
@@ -58,8 +62,17 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	st.Version = "16.0.4195.2"
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
 		r := v1alpha1.ReplicaStatus{
-			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, SynchronizationState: "SYNCHRONIZED",
-			Connected: true, Reachable: true, State: "synchronized", SequenceNumber: 25769803779, FailoverReady: true, Ready: true, Node: node,
+			Name:                 g.ReplicaName(i),
+			Role:                 "SECONDARY",
+			AvailabilityMode:     v1alpha1.SynchronousCommit,
+			SynchronizationState: "SYNCHRONIZED",
+			Connected:            true,
+			Reachable:            true,
+			State:                "synchronized",
+			SequenceNumber:       25769803779,
+			FailoverReady:        true,
+			Ready:                true,
+			Node:                 node,
 		}
 		if i == 0 {
 			r.Role = "PRIMARY"
@@ -70,18 +83,52 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 		st.ReplicaStatuses = append(st.ReplicaStatuses, r)
 	}
 	st.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Number: 3, Set: g.ReplicaNames()}
-	st.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, LastTransitionTime: ago(12 * day)}}
-	st.History = []v1alpha1.RoleChange{{Kind: "planned", From: "sales-1", To: "sales-0", Result: "done", StartedAt: ago(12 * day), CompletedAt: ago(12 * day)}}
+	st.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionAvailable,
+		Status:             metav1.ConditionTrue,
+		Reason:             v1alpha1.ReasonAsExpected,
+		LastTransitionTime: ago(12 * day),
+	}}
+	st.History = []v1alpha1.RoleChange{{
+		Kind:        "planned",
+		From:        "sales-1",
+		To:          "sales-0",
+		Result:      "done",
+		StartedAt:   ago(12 * day),
+		CompletedAt: ago(12 * day),
+	}}
 	in := status.Input{
-		Group: g, Now: now, Plugin: "1.4.0", Self: program, Pods: map[string]status.PodFacts{}, Reports: map[string]managerapi.Report{},
+		Group:    g,
+		Now:      now,
+		Plugin:   "1.4.0",
+		Self:     program,
+		Pods:     map[string]status.PodFacts{},
+		Reports:  map[string]managerapi.Report{},
 		Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
-		Lease: &status.LeaseFacts{Renewed: before(time.Second), Silent: time.Second, SilentKnown: true, Authority: ag.Authority{
-			Exists: true, Holder: ag.Run{Replica: "sales-0", PodUID: "u"}, Epoch: 7, LastPrimary: "sales-0",
-			Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}}},
-		}},
+		Lease: &status.LeaseFacts{
+			Renewed:     before(time.Second),
+			Silent:      time.Second,
+			SilentKnown: true,
+			Authority: ag.Authority{
+				Exists:      true,
+				Holder:      ag.Run{Replica: "sales-0", PodUID: "u"},
+				Epoch:       7,
+				LastPrimary: "sales-0",
+				Rule: ag.CommitRule{
+					Number: 3,
+					K:      1,
+					Set:    []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}},
+				},
+			},
+		},
 	}
 	for i, name := range g.ReplicaNames() {
-		in.Pods[name] = status.PodFacts{Created: before(41 * day), Node: st.ReplicaStatuses[i].Node, Ready: true, ReadySince: before(41 * day)}
+		in.Pods[name] = status.PodFacts{
+			Created:    before(41 * day),
+			Node:       st.ReplicaStatuses[i].Node,
+			Ready:      true,
+			ReadySince: before(41 * day),
+		}
 		in.Reports[name] = report(name, i == 0)
 	}
 	return g, in
@@ -92,8 +139,14 @@ func report(name string, primary bool) managerapi.Report {
 	fresh := 0.2
 	expiry := now.Add(300 * day)
 	r := managerapi.Report{
-		Replica: name, Version: "1.4.0", Server: "running", Role: ag.RoleSecondary, Sequence: 25769803779, MeasuredAgoSeconds: &fresh,
-		Endpoint: "STARTED", CertificateExpiry: &expiry,
+		Replica:            name,
+		Version:            "1.4.0",
+		Server:             "running",
+		Role:               ag.RoleSecondary,
+		Sequence:           25769803779,
+		MeasuredAgoSeconds: &fresh,
+		Endpoint:           "STARTED",
+		CertificateExpiry:  &expiry,
 	}
 	if primary {
 		r.Role = ag.RolePrimary
@@ -128,7 +181,11 @@ func lose(in status.Input, name string, since time.Duration, waiting string) {
 	p := in.Pods[name]
 	p.Ready, p.ReadySince, p.Waiting = false, before(since), waiting
 	in.Pods[name] = p
-	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": no response in time", Source: "manager/" + name})
+	in.Errors = append(in.Errors, status.Unseen{
+		Code:    "MSSQL6001",
+		Message: name + ": no response in time",
+		Source:  "manager/" + name,
+	})
 }
 
 // edit changes the copies of one replica in a report.
@@ -144,11 +201,22 @@ func edit(in status.Input, reporter, replica string, change func(*managerapi.Cop
 
 func screens() map[string]status.Input {
 	return map[string]status.Input{
-		"healthy": healthyScreen(), "failing-over": failingOverScreen(), "suspecting": suspectingScreen(), "led-elsewhere": ledElsewhereScreen(), "fencing": fencingScreen(), "blocked": blockedScreen(),
-		"seeding": seedingScreen(), "fenced": fencedScreen(), "new": newScreen(), "async": asyncScreen(),
-		"operator-down": operatorDownScreen(), "all-down": allDownScreen(), "few-rights": fewRightsScreen(), "one-unreachable": oneUnreachableScreen(),
-		"paused": pausedScreen(), "operator-silent": operatorSilentScreen(), "primary-silent": primarySilentScreen(), "primary-denies": primaryDeniesScreen(),
-		"nobody-asked": nobodyAskedScreen(), "moves-already": movesAlreadyScreen(),
+		"healthy":       healthyScreen(),
+		"failing-over":  failingOverScreen(),
+		"suspecting":    suspectingScreen(),
+		"led-elsewhere": ledElsewhereScreen(),
+		"fencing":       fencingScreen(),
+		"blocked":       blockedScreen(),
+		"seeding":       seedingScreen(), "fenced": fencedScreen(), "new": newScreen(), "async": asyncScreen(),
+		"operator-down":   operatorDownScreen(),
+		"all-down":        allDownScreen(),
+		"few-rights":      fewRightsScreen(),
+		"one-unreachable": oneUnreachableScreen(),
+		"paused":          pausedScreen(),
+		"operator-silent": operatorSilentScreen(),
+		"primary-silent":  primarySilentScreen(),
+		"primary-denies":  primaryDeniesScreen(),
+		"nobody-asked":    nobodyAskedScreen(), "moves-already": movesAlreadyScreen(),
 		"unschedulable": unschedulableScreen(true), "unschedulable-unread": unschedulableScreen(false),
 	}
 }
@@ -157,9 +225,23 @@ func healthyScreen() status.Input {
 	_, in := group()
 	in.Budget = &status.Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
 	for i := range shownEvents + 2 {
-		in.Events = append(in.Events, cluster.Event{Time: before(time.Duration(30-i) * time.Minute), Count: 1, Type: "Normal", Object: "pod/sales-0", Reason: "Pulled", Message: fmt.Sprintf("image %d", i)})
+		in.Events = append(in.Events, cluster.Event{
+			Time:    before(time.Duration(30-i) * time.Minute),
+			Count:   1,
+			Type:    "Normal",
+			Object:  "pod/sales-0",
+			Reason:  "Pulled",
+			Message: fmt.Sprintf("image %d", i),
+		})
 	}
-	in.Events = append(in.Events, cluster.Event{Time: before(time.Minute), Count: 3, Type: "Warning", Object: "sqlag/sales", Reason: "ReplicaInTrouble", Message: "sales-1 did not\nanswer"})
+	in.Events = append(in.Events, cluster.Event{
+		Time:    before(time.Minute),
+		Count:   3,
+		Type:    "Warning",
+		Object:  "sqlag/sales",
+		Reason:  "ReplicaInTrouble",
+		Message: "sales-1 did not\nanswer",
+	})
 	return in
 }
 
@@ -174,19 +256,38 @@ func failingOverScreen() status.Input {
 	a.Holder = ag.Run{Replica: "sales-1", PodUID: "v"}
 	a.Epoch = 8
 	a.Operation = &ag.Operation{
-		ID: "fo-7c1d", Kind: ag.OperationFailover, Phase: ag.PhasePromoting, From: "sales-0", Target: "sales-1", Owner: "the operator",
-		Cause: "sales-0 lost (its container ended, exit code 137)", StartedAt: before(18 * time.Second), Deadline: before(18*time.Second - 2*time.Minute),
+		ID:        "fo-7c1d",
+		Kind:      ag.OperationFailover,
+		Phase:     ag.PhasePromoting,
+		From:      "sales-0",
+		Target:    "sales-1",
+		Owner:     "the operator",
+		Cause:     "sales-0 lost (its container ended, exit code 137)",
+		StartedAt: before(18 * time.Second),
+		Deadline:  before(18*time.Second - 2*time.Minute),
 		Steps: []ag.Step{
 			{At: before(18 * time.Second), What: "primary declared lost: its container ended (exit code 137)"},
 			{At: before(17 * time.Second), What: "sales-1 chosen: sequence 25769803779, 2 of 2 needed answers"},
 			{At: before(16 * time.Second), What: "old primary fenced: proof of death"},
 		},
 	}
-	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: v1alpha1.SynchronousCommit, FailoverRefusal: "R9: it lost the Lease", ForceRefusal: "R12: it does not respond"}
-	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting", false
+	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{
+		Name:             "sales-0",
+		State:            "lost",
+		Node:             "node-a",
+		AvailabilityMode: v1alpha1.SynchronousCommit,
+		FailoverRefusal:  "R9: it lost the Lease",
+		ForceRefusal:     "R12: it does not respond",
+	}
+	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting",
+		false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
 	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
-	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: "sales-0: no response in time", Source: "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{
+		Code:    "MSSQL6001",
+		Message: "sales-0: no response in time",
+		Source:  "manager/sales-0",
+	})
 	r := in.Reports["sales-1"]
 	r.Role = ag.RoleResolving
 	in.Reports["sales-1"] = r
@@ -203,8 +304,14 @@ func suspectingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
 	st.Reason = "primary sales-0 does not answer (timeout)"
-	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{For: "the suspicion against sales-0", Until: new(ago(-12 * time.Second))}
-	st.Findings = []v1alpha1.FindingStatus{{Replica: "sales-0", Message: "it does not respond (timeout) and its Lease is not renewed: suspected since 08:15:27"}}
+	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{
+		For:   "the suspicion against sales-0",
+		Until: new(ago(-12 * time.Second)),
+	}
+	st.Findings = []v1alpha1.FindingStatus{{
+		Replica: "sales-0",
+		Message: "it does not respond (timeout) and its Lease is not renewed: suspected since 08:15:27",
+	}}
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State = "SECONDARY", "synchronized"
 	st.ReplicaStatuses[2].FailoverReady, st.ReplicaStatuses[2].FailoverRefusal = false, "R12: sales-1 would win"
 	in.Lease.Authority.Operation = nil
@@ -229,8 +336,14 @@ func fencingScreen() status.Input {
 	in.Lease.Authority.Operation.Phase = ag.PhaseFencing
 	in.Lease.Authority.Operation.Cause = "sales-0: it does not respond (timeout) and its Lease is not renewed"
 	in.Lease.Authority.Operation.Steps = []ag.Step{{At: before(18 * time.Second), What: "sales-1 nominated"}}
-	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{For: "the write lease of sales-0 to end", Until: new(ago(-3 * time.Second))}
-	st.Findings = []v1alpha1.FindingStatus{{Replica: "sales-0", Message: "R9: sales-0 lost the Lease and is not fenced yet: the full wait of 24s is not over"}}
+	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{
+		For:   "the write lease of sales-0 to end",
+		Until: new(ago(-3 * time.Second)),
+	}
+	st.Findings = []v1alpha1.FindingStatus{{
+		Replica: "sales-0",
+		Message: "R9: sales-0 lost the Lease and is not fenced yet: the full wait of 24s is not over",
+	}}
 	return in
 }
 
@@ -240,14 +353,25 @@ func blockedScreen() status.Input {
 	st.Phase = v1alpha1.PhaseBlocked
 	st.Reason = "sales-1: the last primary sales-0 does not answer (R13)"
 	st.PrimaryReplica = ""
-	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse, ago(6*time.Minute+12*time.Second)
+	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse,
+		ago(6*time.Minute+12*time.Second)
 	st.Conditions = append(st.Conditions, metav1.Condition{
-		Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoSafeCandidate,
-		Message: "bring sales-0 back", LastTransitionTime: ago(5 * time.Minute),
+		Type:               v1alpha1.ConditionFailoverBlocked,
+		Status:             metav1.ConditionTrue,
+		Reason:             v1alpha1.ReasonNoSafeCandidate,
+		Message:            "bring sales-0 back",
+		LastTransitionTime: ago(5 * time.Minute),
 	})
 	st.CommitRule.K = 0
 	in.Lease.Authority.Rule.K = 0
-	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: v1alpha1.SynchronousCommit, FailoverRefusal: "R13: no answer", ForceRefusal: "R12: it does not respond"}
+	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{
+		Name:             "sales-0",
+		State:            "lost",
+		Node:             "node-a",
+		AvailabilityMode: v1alpha1.SynchronousCommit,
+		FailoverRefusal:  "R13: no answer",
+		ForceRefusal:     "R12: it does not respond",
+	}
 	r1 := &st.ReplicaStatuses[1]
 	r1.FailoverReady = false
 	r1.FailoverRefusal = "R13: the last primary does not answer, and commits waited for nobody"
@@ -258,8 +382,18 @@ func blockedScreen() status.Input {
 	r2.ForceRefusal = "R12: database crm is INITIALIZING"
 	r2.State = "disconnected"
 	st.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{
-		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R13", Replica: "sales-1", Message: "the last primary does not answer, and commits waited for nobody"},
-		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R12", Replica: "sales-2", Message: "2 of 4 databases are not joined"},
+		{
+			Reason:  v1alpha1.ReasonNoSafeCandidate,
+			Rule:    "R13",
+			Replica: "sales-1",
+			Message: "the last primary does not answer, and commits waited for nobody",
+		},
+		{
+			Reason:  v1alpha1.ReasonNoSafeCandidate,
+			Rule:    "R12",
+			Replica: "sales-2",
+			Message: "2 of 4 databases are not joined",
+		},
 	}}
 	lose(in, "sales-0", 6*time.Minute+12*time.Second, "pod Pending: volume data-sales-0 still attached to node-a")
 	return in
@@ -298,9 +432,35 @@ func seedingScreen() status.Input {
 	start := before(35*time.Minute + 33*time.Second)
 	rep := in.Reports["sales-0"]
 	rep.Seeding = []managerapi.Seeding{
-		{Replica: "sales-2", Database: "crm", Source: true, State: "SEEDING", Attempts: 1, StartedAt: &start, TransferredBytes: ptr(1126 * gb), SizeBytes: ptr(1843 * gb), BytesPerSecond: ptr(310 << 20)},
-		{Replica: "sales-2", Database: "audit", Source: true, State: "CHECK_IF_SEEDING_NEEDED", Attempts: 2, StartedAt: &start, Failure: "Seeding Check Message Timeout"},
-		{Replica: "sales-2", Database: "orders", Source: true, State: "COMPLETED", Attempts: 1, StartedAt: &start, CompletedAt: &start},
+		{
+			Replica:          "sales-2",
+			Database:         "crm",
+			Source:           true,
+			State:            "SEEDING",
+			Attempts:         1,
+			StartedAt:        &start,
+			TransferredBytes: ptr(1126 * gb),
+			SizeBytes:        ptr(1843 * gb),
+			BytesPerSecond:   ptr(310 << 20),
+		},
+		{
+			Replica:   "sales-2",
+			Database:  "audit",
+			Source:    true,
+			State:     "CHECK_IF_SEEDING_NEEDED",
+			Attempts:  2,
+			StartedAt: &start,
+			Failure:   "Seeding Check Message Timeout",
+		},
+		{
+			Replica:     "sales-2",
+			Database:    "orders",
+			Source:      true,
+			State:       "COMPLETED",
+			Attempts:    1,
+			StartedAt:   &start,
+			CompletedAt: &start,
+		},
 	}
 	in.Reports["sales-0"] = rep
 	return in
@@ -319,7 +479,11 @@ func fencedScreen() status.Input {
 	r.FailoverReady = false
 	r.Ready = false
 	r.Reachable = false
-	r.Fence = &v1alpha1.FenceStatus{By: "alice@example.com", Reason: "disk latency on node-c, ticket 4711", Since: &since}
+	r.Fence = &v1alpha1.FenceStatus{
+		By:     "alice@example.com",
+		Reason: "disk latency on node-c, ticket 4711",
+		Since:  &since,
+	}
 	r.FailoverRefusal = "R12: it is fenced"
 	r.ForceRefusal = "R12: it is fenced"
 	rep := in.Reports["sales-2"]
@@ -377,11 +541,24 @@ func asyncScreen() status.Input {
 	r.State = "synchronizing"
 	r.SynchronizationState = "SYNCHRONIZING"
 	g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, v1alpha1.ReplicaStatus{
-		Name: "sales-3", Role: "SECONDARY", AvailabilityMode: v1alpha1.ConfigurationOnly, State: "witness", Ready: true, Reachable: true, Connected: true,
-		Node: "node-with-a-very-long-name.europe-west1-b.internal", SequenceNumber: 25769803779,
+		Name:             "sales-3",
+		Role:             "SECONDARY",
+		AvailabilityMode: v1alpha1.ConfigurationOnly,
+		State:            "witness",
+		Ready:            true,
+		Reachable:        true,
+		Connected:        true,
+		Node:             "node-with-a-very-long-name.europe-west1-b.internal",
+		SequenceNumber:   25769803779,
 	})
 	in.Pods["sales-3"] = status.PodFacts{Created: before(day), Ready: true}
-	in.Reports["sales-3"] = managerapi.Report{Replica: "sales-3", Version: "1.4.0", Server: "running", Role: ag.RoleSecondary, Sequence: 25769803779}
+	in.Reports["sales-3"] = managerapi.Report{
+		Replica:  "sales-3",
+		Version:  "1.4.0",
+		Server:   "running",
+		Role:     ag.RoleSecondary,
+		Sequence: 25769803779,
+	}
 	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.LagSeconds, c.SendQueue = ag.SyncSynchronizing, ptr(42), ptr(3<<20)
 	})
@@ -402,7 +579,11 @@ func allDownScreen() status.Input {
 	in.Reports = map[string]managerapi.Report{}
 	for _, name := range []string{"sales-0", "sales-1", "sales-2"} {
 		lose(in, name, time.Minute, "")
-		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": no response in time", Source: "manager/" + name})
+		in.Errors = append(in.Errors, status.Unseen{
+			Code:    "MSSQL6001",
+			Message: name + ": no response in time",
+			Source:  "manager/" + name,
+		})
 	}
 	return in
 }
@@ -416,7 +597,12 @@ func fewRightsScreen() status.Input {
 	in.Operator = nil
 	in.Errors = []status.Unseen{
 		{Code: "MSSQL6002", Message: "pods: you are not allowed to list pods in namespace prod", Source: "pods"},
-		{Code: "MSSQL6002", Message: "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in namespace prod", Source: "managers"},
+		{
+			Code: "MSSQL6002",
+			Message: "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in " +
+				"namespace prod",
+			Source: "managers",
+		},
 	}
 	return in
 }
@@ -425,7 +611,11 @@ func fewRightsScreen() status.Input {
 func oneUnreachableScreen() status.Input {
 	_, in := group()
 	delete(in.Reports, "sales-0")
-	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: "sales-0: the API server cannot reach its instance manager", Source: "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{
+		Code:    "MSSQL6001",
+		Message: "sales-0: the API server cannot reach its instance manager",
+		Source:  "manager/sales-0",
+	})
 	return in
 }
 
@@ -435,8 +625,8 @@ func silentLock(in status.Input, d time.Duration) {
 	in.Operator.Silent = new(d.Seconds())
 }
 
-// operatorSilentScreen has a status that says Healthy although the primary is down, because the operator has not reconciled
-// since an outage of the API server.
+// operatorSilentScreen has a status that says Healthy although the primary is down, because the operator has not
+// reconciled since an outage of the API server.
 func operatorSilentScreen() status.Input {
 	_, in := group()
 	silentLock(in, 41*time.Second)
@@ -466,8 +656,15 @@ func primaryDeniesScreen() status.Input {
 func movesAlreadyScreen() status.Input {
 	_, in := group()
 	in.Lease.Authority.Operation = &ag.Operation{
-		ID: "fo-1a2b", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, From: "sales-0", Target: "sales-1", Owner: "the operator",
-		Cause: "requested by alice", StartedAt: before(2 * time.Second), Deadline: before(2*time.Second - time.Minute),
+		ID:        "fo-1a2b",
+		Kind:      ag.OperationSwitchover,
+		Phase:     ag.PhaseDemoting,
+		From:      "sales-0",
+		Target:    "sales-1",
+		Owner:     "the operator",
+		Cause:     "requested by alice",
+		StartedAt: before(2 * time.Second),
+		Deadline:  before(2*time.Second - time.Minute),
 	}
 	return in
 }
@@ -475,14 +672,34 @@ func movesAlreadyScreen() status.Input {
 // unschedulableScreen: a new group whose pods no node takes, all for the same reason.
 func unschedulableScreen(read bool) status.Input {
 	g, in := group()
-	const scheduler = "0/3 nodes are available: 3 node(s) had untolerated taint(s). no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
-	cause := "no node fits: " + strings.TrimSuffix(scheduler, ".") + ". Add nodes, or change resources, nodeSelector, tolerations or affinity"
-	st := v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhasePending, Reason: "sales-0, sales-1 and sales-2: " + cause}
-	st.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonUnschedulable, Message: st.Reason, LastTransitionTime: ago(time.Minute)}}
+	const scheduler = "0/3 nodes are available: 3 node(s) had untolerated taint(s). no new claims to deallocate, " +
+		"preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
+	cause := "no node fits: " + strings.TrimSuffix(scheduler, ".") +
+		". Add nodes, or change resources, nodeSelector, tolerations or affinity"
+	st := v1alpha1.SQLServerAvailabilityGroupStatus{
+		Phase:  v1alpha1.PhasePending,
+		Reason: "sales-0, sales-1 and sales-2: " + cause,
+	}
+	st.Conditions = []metav1.Condition{{
+		Type:               v1alpha1.ConditionConfigured,
+		Status:             metav1.ConditionFalse,
+		Reason:             v1alpha1.ReasonUnschedulable,
+		Message:            st.Reason,
+		LastTransitionTime: ago(time.Minute),
+	}}
 	for _, name := range g.ReplicaNames() {
-		st.ReplicaStatuses = append(st.ReplicaStatuses, v1alpha1.ReplicaStatus{Name: name, AvailabilityMode: v1alpha1.SynchronousCommit, State: "pending", Message: cause})
+		st.ReplicaStatuses = append(st.ReplicaStatuses, v1alpha1.ReplicaStatus{
+			Name:             name,
+			AvailabilityMode: v1alpha1.SynchronousCommit,
+			State:            "pending",
+			Message:          cause,
+		})
 		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
-		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": the API server cannot reach its instance manager", Source: "manager/" + name})
+		in.Errors = append(in.Errors, status.Unseen{
+			Code:    "MSSQL6001",
+			Message: name + ": the API server cannot reach its instance manager",
+			Source:  "manager/" + name,
+		})
 	}
 	g.Status = st
 	in.Reports = map[string]managerapi.Report{}
@@ -494,8 +711,16 @@ func unschedulableScreen(read bool) status.Input {
 			return corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Taints: taints}}
 		}
 		in.Taints = status.Untolerated([]corev1.Node{
-			node("node-a", corev1.Taint{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}), node("node-b", db), node("node-c", db),
-			node("node-d", corev1.Taint{Key: "old", Effect: corev1.TaintEffectNoExecute}, corev1.Taint{Key: "soft", Effect: corev1.TaintEffectPreferNoSchedule}),
+			node("node-a", corev1.Taint{
+				Key:    "node-role.kubernetes.io/control-plane",
+				Effect: corev1.TaintEffectNoSchedule,
+			}),
+			node("node-b", db),
+			node("node-c", db),
+			node("node-d", corev1.Taint{Key: "old", Effect: corev1.TaintEffectNoExecute}, corev1.Taint{
+				Key:    "soft",
+				Effect: corev1.TaintEffectPreferNoSchedule,
+			}),
 		}, []corev1.Toleration{{Key: "old", Operator: corev1.TolerationOpExists}, {Key: "dedicated", Value: "web"}})
 	}
 	return in
@@ -517,7 +742,14 @@ func TestScreens_Golden(t *testing.T) {
 			width   int
 			color   bool
 			verbose int
-		}{{suffix: "0", width: 0, color: false, verbose: 0}, {suffix: "100", width: 100, color: false, verbose: 0}, {suffix: "80", width: 80, color: false, verbose: 0}, {suffix: "60", width: 60, color: false, verbose: 0}, {suffix: "100-color", width: 100, color: true, verbose: 0}, {suffix: "100-vv", width: 100, color: false, verbose: 2}} {
+		}{
+			{suffix: "0", width: 0, color: false, verbose: 0},
+			{suffix: "100", width: 100, color: false, verbose: 0},
+			{suffix: "80", width: 80, color: false, verbose: 0},
+			{suffix: "60", width: 60, color: false, verbose: 0},
+			{suffix: "100-color", width: 100, color: true, verbose: 0},
+			{suffix: "100-vv", width: 100, color: false, verbose: 2},
+		} {
 			if form.verbose > 0 && name != "healthy" && name != "seeding" {
 				continue
 			}
@@ -525,7 +757,13 @@ func TestScreens_Golden(t *testing.T) {
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
-				err := writeText(out, s, status.Build(in), textOptions{Width: form.width, Color: form.color, Now: now, Self: program, Verbose: form.verbose})
+				err := writeText(out, s, status.Build(in), textOptions{
+					Width:   form.width,
+					Color:   form.color,
+					Now:     now,
+					Self:    program,
+					Verbose: form.verbose,
+				})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -553,7 +791,11 @@ func instances() map[string]status.InstanceInput {
 		i.Status.Version = "16.0.4195.2"
 		i.Status.Endpoint = "one-client:1433"
 		return status.InstanceInput{
-			Instance: i, PodsRead: true, Now: now, Plugin: "1.4.0", Self: cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
+			Instance: i,
+			PodsRead: true,
+			Now:      now,
+			Plugin:   "1.4.0",
+			Self:     cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
 			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
 			Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
 			Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"}},
@@ -562,25 +804,55 @@ func instances() map[string]status.InstanceInput {
 	running := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	failed := one(v1alpha1.PhaseFailed, "sqlservr ends by itself: exit code 1")
 	failed.Instance.Status.Conditions = []metav1.Condition{{
-		Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonServerDoesNotStart, Message: "one-0: sqlservr ends by itself: exit code 1",
+		Type:    v1alpha1.ConditionConfigured,
+		Status:  metav1.ConditionFalse,
+		Reason:  v1alpha1.ReasonServerDoesNotStart,
+		Message: "one-0: sqlservr ends by itself: exit code 1",
 	}}
-	failed.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a", Waiting: "CrashLoopBackOff: back-off 40s restarting failed container"}
+	failed.Pods["one-0"] = status.PodFacts{
+		Created: before(time.Hour),
+		Node:    "node-a",
+		Waiting: "CrashLoopBackOff: back-off 40s restarting failed container",
+	}
 	failed.Reports = nil
 	alone := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	alone.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Replicas: 1}
 	fenced := one(v1alpha1.PhaseStarting, "one-0 is not ready")
-	fenced.Instance.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"one-0","by":"alice@example.com","reason":"disk"}]`}
+	fenced.Instance.Annotations = map[string]string{
+		v1alpha1.AnnotationFenced: `[{"replica":"one-0","by":"alice@example.com","reason":"disk"}]`,
+	}
 	fenced.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a"}
 	fenced.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "fenced"}}
 	paused := one(v1alpha1.PhasePaused, "the annotation stops every change; the server keeps running")
 	paused.Instance.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 	unknown := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	unknown.Operator.Leader = cluster.LeaderLease{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
-	unknown.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "starting", Problem: "the server does not accept logins yet"}}
+	unknown.Reports = map[string]managerapi.Report{
+		"one-0": {
+			Replica: "one-0",
+			Version: "1.4.0",
+			Server:  "starting",
+			Problem: "the server does not accept logins yet",
+		},
+	}
 	backedUp := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	backedUp.Instance.Spec.Backup = managed()
-	backedUp.Reports["one-0"] = managerapi.Report{Replica: "one-0", Version: "1.4.0", Server: "running", Level: ag.LevelBackups, Backups: refused(healthySummary())}
-	return map[string]status.InstanceInput{"instance-backups-failing": backedUp, "instance-unknown": unknown, "instance-paused": paused, "instance-running": running, "instance-failed": failed, "instance-operator-down": alone, "instance-fenced": fenced}
+	backedUp.Reports["one-0"] = managerapi.Report{
+		Replica: "one-0",
+		Version: "1.4.0",
+		Server:  "running",
+		Level:   ag.LevelBackups,
+		Backups: refused(healthySummary()),
+	}
+	return map[string]status.InstanceInput{
+		"instance-backups-failing": backedUp,
+		"instance-unknown":         unknown,
+		"instance-paused":          paused,
+		"instance-running":         running,
+		"instance-failed":          failed,
+		"instance-operator-down":   alone,
+		"instance-fenced":          fenced,
+	}
 }
 
 func TestInstanceScreens_Golden(t *testing.T) {
@@ -591,14 +863,24 @@ func TestInstanceScreens_Golden(t *testing.T) {
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
-				if err := writeInstanceText(out, s, status.BuildInstance(in), textOptions{Width: width, Now: now, Self: program}); err != nil {
+				if err := writeInstanceText(out, s, status.BuildInstance(in), textOptions{
+					Width: width,
+					Now:   now,
+					Self:  program,
+				}); err != nil {
 					t.Fatal(err)
 				}
 				golden(t, file+".golden", out.Bytes())
 			})
 		}
 	}
-	for name, want := range map[string]int{"instance-running": 0, "instance-failed": 9, "instance-operator-down": 8, "instance-fenced": 9, "instance-unknown": 9} {
+	for name, want := range map[string]int{
+		"instance-running":       0,
+		"instance-failed":        9,
+		"instance-operator-down": 8,
+		"instance-fenced":        9,
+		"instance-unknown":       9,
+	} {
 		if got := status.BuildInstance(instances()[name]).ExitCode; got != want {
 			t.Errorf("%s: exit code %d, want %d", name, got, want)
 		}
@@ -629,7 +911,12 @@ func TestASCII_HasNothingElse(t *testing.T) {
 		for _, width := range []int{0, 80} {
 			s, _, out, _ := iostreams.Test()
 			s.ASCII = true
-			if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Width: width, Verbose: 2}); err != nil {
+			if err := writeText(out, s, status.Build(in), textOptions{
+				Now:     now,
+				Self:    program,
+				Width:   width,
+				Verbose: 2,
+			}); err != nil {
 				t.Fatal(err)
 			}
 			for _, r := range out.String() {
@@ -648,7 +935,12 @@ func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 		colored := &bytes.Buffer{}
 		s, _, _, _ := iostreams.Test()
 		for w, on := range map[*bytes.Buffer]bool{plain: false, colored: true} {
-			if err := writeText(w, s, status.Build(in), textOptions{Now: now, Self: program, Width: 100, Color: on}); err != nil {
+			if err := writeText(w, s, status.Build(in), textOptions{
+				Now:   now,
+				Self:  program,
+				Width: 100,
+				Color: on,
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -682,7 +974,11 @@ func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 	for name, in := range screens() {
 		for _, width := range []int{80, 100} {
 			s, _, out, _ := iostreams.Test()
-			if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Width: width}); err != nil {
+			if err := writeText(out, s, status.Build(in), textOptions{
+				Now:   now,
+				Self:  program,
+				Width: width,
+			}); err != nil {
 				t.Fatal(err)
 			}
 			if lines := strings.SplitN(out.String(), "\n", 3); lines[1] != "" {
@@ -732,7 +1028,15 @@ func listsOfNull(v any, path string) []string {
 	switch v := v.(type) {
 	case map[string]any:
 		for k, x := range v {
-			if x == nil && (k == "fix" || k == "steps" || k == "next" || k == "set" || k == "unfenced" || k == "stale" || k == "details" || k == "commands") {
+			if x == nil &&
+				(k == "fix" ||
+					k == "steps" ||
+					k == "next" ||
+					k == "set" ||
+					k == "unfenced" ||
+					k == "stale" ||
+					k == "details" ||
+					k == "commands") {
 				out = append(out, fmt.Sprintf("%s.%s is null, want a list", path, k))
 			}
 			out = append(out, listsOfNull(x, path+"."+k)...)
@@ -749,8 +1053,25 @@ func TestExitCode_TellsWritesDownFromDegraded(t *testing.T) {
 	t.Parallel()
 	cases := screens()
 	for name, want := range map[string]int{
-		"healthy": 0, "failing-over": 9, "suspecting": 9, "fencing": 9, "led-elsewhere": 9, "blocked": 9, "seeding": 8, "fenced": 8, "new": 9, "operator-down": 8, "all-down": 9, "few-rights": 0,
-		"one-unreachable": 0, "operator-silent": 9, "primary-silent": 9, "primary-denies": 8, "nobody-asked": 8, "moves-already": 8, "unschedulable": 9,
+		"healthy":         0,
+		"failing-over":    9,
+		"suspecting":      9,
+		"fencing":         9,
+		"led-elsewhere":   9,
+		"blocked":         9,
+		"seeding":         8,
+		"fenced":          8,
+		"new":             9,
+		"operator-down":   8,
+		"all-down":        9,
+		"few-rights":      0,
+		"one-unreachable": 0,
+		"operator-silent": 9,
+		"primary-silent":  9,
+		"primary-denies":  8,
+		"nobody-asked":    8,
+		"moves-already":   8,
+		"unschedulable":   9,
 	} {
 		if got := status.Build(cases[name]).ExitCode; got != want {
 			t.Errorf("%s: exit code %d, want %d", name, got, want)
@@ -764,40 +1085,69 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 		change func(*status.Input)
 		want   string
 	}{
-		"it renews, and its last reading is from before its promotion": {change: func(in *status.Input) {
-			r := in.Reports["sales-0"]
-			r.Role = ag.RoleResolving
-			in.Reports["sales-0"] = r
-		}, want: ""},
-		"it renews, and no login works": {change: func(in *status.Input) {
-			r := in.Reports["sales-0"]
-			r.Role = ag.RoleUnknown
-			r.Problem = "the login timed out"
-			in.Reports["sales-0"] = r
-		}, want: "sales-0: the login timed out"},
-		"its Lease may not be read, and it says that it is none": {change: func(in *status.Input) {
-			in.Lease, in.Reports["sales-0"] = nil, report("sales-0", false)
-		}, want: "sales-0 reports role SECONDARY, not PRIMARY"},
-		"its Lease may not be read, and nobody answers": {change: func(in *status.Input) {
-			in.Lease = nil
-			in.Reports = map[string]managerapi.Report{}
-		}, want: ""},
-		"its Lease may not be read, and only it does not respond": {change: func(in *status.Input) {
-			in.Lease = nil
-			delete(in.Reports, "sales-0")
-		}, want: "sales-0 does not respond, but others do"},
-		"it has not renewed, and nobody can be asked": {change: func(in *status.Input) {
-			in.Lease.Silent = 9 * time.Second
-			in.Reports = map[string]managerapi.Report{}
-		}, want: ""},
-		"it has not renewed for long, and nobody can be asked": {change: func(in *status.Input) {
-			in.Lease.Silent = 12 * time.Second
-			in.Reports = map[string]managerapi.Report{}
-		}, want: "sales-0 has not renewed its Lease for 12s"},
-		"the Lease is on its way to another one": {change: func(in *status.Input) {
-			in.Lease.Silent = time.Minute
-			in.Lease.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-1"}
-		}, want: ""},
+		"it renews, and its last reading is from before its promotion": {
+			change: func(in *status.Input) {
+				r := in.Reports["sales-0"]
+				r.Role = ag.RoleResolving
+				in.Reports["sales-0"] = r
+			},
+			want: "",
+		},
+		"it renews, and no login works": {
+			change: func(in *status.Input) {
+				r := in.Reports["sales-0"]
+				r.Role = ag.RoleUnknown
+				r.Problem = "the login timed out"
+				in.Reports["sales-0"] = r
+			},
+			want: "sales-0: the login timed out",
+		},
+		"its Lease may not be read, and it says that it is none": {
+			change: func(in *status.Input) {
+				in.Lease, in.Reports["sales-0"] = nil, report("sales-0", false)
+			},
+			want: "sales-0 reports role SECONDARY, not PRIMARY",
+		},
+		"its Lease may not be read, and nobody answers": {
+			change: func(in *status.Input) {
+				in.Lease = nil
+				in.Reports = map[string]managerapi.Report{}
+			},
+			want: "",
+		},
+		"its Lease may not be read, and only it does not respond": {
+			change: func(in *status.Input) {
+				in.Lease = nil
+				delete(in.Reports, "sales-0")
+			},
+			want: "sales-0 does not respond, but others do",
+		},
+		"it has not renewed, and nobody can be asked": {
+			change: func(in *status.Input) {
+				in.Lease.Silent = 9 * time.Second
+				in.Reports = map[string]managerapi.Report{}
+			},
+			want: "",
+		},
+		"it has not renewed for long, and nobody can be asked": {
+			change: func(in *status.Input) {
+				in.Lease.Silent = 12 * time.Second
+				in.Reports = map[string]managerapi.Report{}
+			},
+			want: "sales-0 has not renewed its Lease for 12s",
+		},
+		"the Lease is on its way to another one": {
+			change: func(in *status.Input) {
+				in.Lease.Silent = time.Minute
+				in.Lease.Authority.Operation = &ag.Operation{
+					Kind:   ag.OperationFailover,
+					Phase:  ag.PhaseFencing,
+					From:   "sales-0",
+					Target: "sales-1",
+				}
+			},
+			want: "",
+		},
 	} {
 		_, in := group()
 		c.change(&in)

@@ -68,16 +68,39 @@ func sales(t testing.TB, a *clitest.API, n int) {
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.PrimaryReplica = "sales-0"
 	g.Status.InitializationComplete = true
-	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected}}
+	g.Status.Conditions = []metav1.Condition{{
+		Type:   v1alpha1.ConditionAvailable,
+		Status: metav1.ConditionTrue,
+		Reason: v1alpha1.ReasonAsExpected,
+	}}
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
 	var copies []managerapi.Copy
 	zero := int64(0)
 	fresh := 0.1
 	for i := range n {
 		name := g.ReplicaName(i)
-		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
-		r := v1alpha1.ReplicaStatus{Name: name, Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized", Ready: true, Reachable: true, FailoverReady: true, SynchronizationState: "SYNCHRONIZED"}
-		c := managerapi.Copy{Replica: name, Database: "orders", Sync: ag.SyncSynchronized, SendQueue: &zero, RedoQueue: &zero, LagSeconds: &zero}
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
+			AvailabilityMode: v1alpha1.SynchronousCommit,
+			FailoverMode:     v1alpha1.FailoverAutomatic,
+		})
+		r := v1alpha1.ReplicaStatus{
+			Name:                 name,
+			Role:                 "SECONDARY",
+			AvailabilityMode:     v1alpha1.SynchronousCommit,
+			State:                "synchronized",
+			Ready:                true,
+			Reachable:            true,
+			FailoverReady:        true,
+			SynchronizationState: "SYNCHRONIZED",
+		}
+		c := managerapi.Copy{
+			Replica:    name,
+			Database:   "orders",
+			Sync:       ag.SyncSynchronized,
+			SendQueue:  &zero,
+			RedoQueue:  &zero,
+			LagSeconds: &zero,
+		}
 		if i == 0 {
 			r.Role = "PRIMARY"
 			r.State = "online"
@@ -89,12 +112,29 @@ func sales(t testing.TB, a *clitest.API, n int) {
 		}
 		copies = append(copies, c)
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
-		a.Add(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{
-			v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelAG: "sales",
-		}}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}})
+		a.Add(t, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "prod",
+				Name:      name,
+				Labels: map[string]string{
+					v1alpha1.LabelInstance:  "sales",
+					v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+					v1alpha1.LabelAG:        "sales",
+				},
+			},
+			Status: corev1.PodStatus{
+				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+			},
+		})
 	}
 	for i := range n {
-		r := managerapi.Report{Replica: g.ReplicaName(i), Server: "running", Role: ag.RoleSecondary, Sequence: 7, MeasuredAgoSeconds: &fresh}
+		r := managerapi.Report{
+			Replica:            g.ReplicaName(i),
+			Server:             "running",
+			Role:               ag.RoleSecondary,
+			Sequence:           7,
+			MeasuredAgoSeconds: &fresh,
+		}
 		if i == 0 {
 			r.Role = ag.RolePrimary
 			r.Holder = true
@@ -112,10 +152,20 @@ func sales(t testing.TB, a *clitest.API, n int) {
 func operator() *appsv1.Deployment {
 	one := int32(1)
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "kubectl-mssql-system", Name: "controller", Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}},
-		Spec: appsv1.DeploymentSpec{Replicas: &one, Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
-			Containers: []corev1.Container{{Name: "controller", Image: "example.com/kubectl-mssql:1.4.0_0123456789ab@sha256:0123456789abcdef"}},
-		}}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "kubectl-mssql-system",
+			Name:      "controller",
+			Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
+		},
+		Spec: appsv1.DeploymentSpec{
+			Replicas: &one,
+			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
+				Containers: []corev1.Container{{
+					Name:  "controller",
+					Image: "example.com/kubectl-mssql:1.4.0_0123456789ab@sha256:0123456789abcdef",
+				}},
+			}},
+		},
 		Status: appsv1.DeploymentStatus{ReadyReplicas: 1, Replicas: 1},
 	}
 }
@@ -137,8 +187,14 @@ func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 		count[r.Verb+" "+r.Resource]++
 	}
 	want := map[string]int{
-		"get sqlserveravailabilitygroups": 1, "list pods": 1, "get leases": 2, "list deployments": 1, "list endpointslices": 1, "get pods/proxy": 9,
-		"list sqlserverdatabases": 1, "list sqlserverlogins": 1,
+		"get sqlserveravailabilitygroups": 1,
+		"list pods":                       1,
+		"get leases":                      2,
+		"list deployments":                1,
+		"list endpointslices":             1,
+		"get pods/proxy":                  9,
+		"list sqlserverdatabases":         1,
+		"list sqlserverlogins":            1,
 	}
 	if fmt.Sprint(count) != fmt.Sprint(want) {
 		t.Errorf("round trips %v, want %v", count, want)
@@ -195,8 +251,16 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 	lease := func(namespace, name, holder string, age time.Duration) *coordinationv1.Lease {
 		written := metav1.NewTime(time.Now().Add(-age))
 		return &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}}},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(7)), RenewTime: &metav1.MicroTime{Time: time.Unix(0, 0)}},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace:     namespace,
+				Name:          name,
+				ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}},
+			},
+			Spec: coordinationv1.LeaseSpec{
+				HolderIdentity:       &holder,
+				LeaseDurationSeconds: new(int32(7)),
+				RenewTime:            &metav1.MicroTime{Time: time.Unix(0, 0)},
+			},
 		}
 	}
 	for name, c := range map[string]struct {
@@ -204,11 +268,36 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 		change            func(a *clitest.API)
 		want              string
 	}{
-		"at rest":                      {operator: time.Second, primary: 2 * time.Second, change: func(*clitest.API) {}, want: "✔ prod/sales  Healthy"},
-		"the operator does not look":   {operator: time.Minute, primary: 2 * time.Second, change: func(*clitest.API) {}, want: "! prod/sales  Unknown   no heartbeat from the operator for 1m"},
-		"the primary is gone":          {operator: time.Second, primary: 8 * time.Second, change: func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, want: "has not renewed its Lease for"},
-		"the primary renews, unasked":  {operator: time.Second, primary: 2 * time.Second, change: func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, want: "✔ prod/sales  Healthy"},
-		"the primary answers, cut off": {operator: time.Second, primary: time.Minute, change: func(*clitest.API) {}, want: "✔ prod/sales  Healthy"},
+		"at rest": {
+			operator: time.Second,
+			primary:  2 * time.Second,
+			change:   func(*clitest.API) {},
+			want:     "✔ prod/sales  Healthy",
+		},
+		"the operator does not look": {
+			operator: time.Minute,
+			primary:  2 * time.Second,
+			change:   func(*clitest.API) {},
+			want:     "! prod/sales  Unknown   no heartbeat from the operator for 1m",
+		},
+		"the primary is gone": {
+			operator: time.Second,
+			primary:  8 * time.Second,
+			change:   func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") },
+			want:     "has not renewed its Lease for",
+		},
+		"the primary renews, unasked": {
+			operator: time.Second,
+			primary:  2 * time.Second,
+			change:   func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") },
+			want:     "✔ prod/sales  Healthy",
+		},
+		"the primary answers, cut off": {
+			operator: time.Second,
+			primary:  time.Minute,
+			change:   func(*clitest.API) {},
+			want:     "✔ prod/sales  Healthy",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -217,7 +306,11 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 			a.Add(t, lease("kubectl-mssql-system", manifests.Name, "x", c.operator))
 			l := lease("prod", v1alpha1.LeaseName("sales"), "sales-0", c.primary)
 			uid := string(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetUID())
-			if err := state.Encode(l, ag.Authority{Holder: ag.Run{Replica: "sales-0", PodUID: "u"}, Epoch: 7, AGUID: uid}, time.Second); err != nil {
+			if err := state.Encode(l, ag.Authority{
+				Holder: ag.Run{Replica: "sales-0", PodUID: "u"},
+				Epoch:  7,
+				AGUID:  uid,
+			}, time.Second); err != nil {
 				t.Fatal(err)
 			}
 			a.Add(t, l)
@@ -247,12 +340,18 @@ func TestList_SaysThatNobodyLooks(t *testing.T) {
 			a := clitest.Start(t)
 			sales(t, a, 3)
 			a.Change("deployments", "kubectl-mssql-system", "controller", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedField(u.Object, int64(c.ready), "status", "readyReplicas") // a map of JSON can be set
+				// a map of JSON can be set
+				_ = unstructured.SetNestedField(u.Object, int64(c.ready), "status", "readyReplicas")
 			})
 			written := metav1.NewTime(time.Now().Add(-c.age))
-			a.Add(t, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-				Namespace: "kubectl-mssql-system", Name: manifests.Name, ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}},
-			}, Spec: coordinationv1.LeaseSpec{LeaseDurationSeconds: new(int32(7))}})
+			a.Add(t, &coordinationv1.Lease{
+				ObjectMeta: metav1.ObjectMeta{
+					Namespace:     "kubectl-mssql-system",
+					Name:          manifests.Name,
+					ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "x", Time: &written}},
+				},
+				Spec: coordinationv1.LeaseSpec{LeaseDurationSeconds: new(int32(7))},
+			})
 			out, _, err := run(t, a, "--exit-code")
 			if exit.Of(err) != c.code || !strings.Contains(out, c.want) {
 				t.Errorf("want %s and %d, got %v\n%s", c.want, c.code, err, out)
@@ -265,7 +364,13 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	sales(t, a, 3)
-	for _, r := range [][2]string{{"list", "pods"}, {"get", "leases"}, {"list", "deployments"}, {"get", "pods/proxy"}, {"create", "pods/portforward"}} {
+	for _, r := range [][2]string{
+		{"list", "pods"},
+		{"get", "leases"},
+		{"list", "deployments"},
+		{"get", "pods/proxy"},
+		{"create", "pods/portforward"},
+	} {
 		a.Forbid(r[0], r[1])
 	}
 	out, _, err := run(t, a, "sales")
@@ -274,7 +379,8 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	}
 	for _, want := range []string{
 		"✔ prod/sales  Healthy", "Not available  pods: you are not allowed to list pods in namespace prod",
-		"you are not allowed to get leases.coordination.k8s.io", "you are not allowed to get pods/proxy or create pods/portforward in namespace prod",
+		"you are not allowed to get leases.coordination.k8s.io",
+		"you are not allowed to get pods/proxy or create pods/portforward in namespace prod",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing in\n%s", want, out)
@@ -288,7 +394,10 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &d); err != nil {
 		t.Fatal(err)
 	}
-	if len(d.Errors) != 3 || d.Errors[0].Code != "MSSQL6002" || d.Replicas[1].Lag != nil || d.Replicas[1].IfPromoted != "no loss" {
+	if len(d.Errors) != 3 ||
+		d.Errors[0].Code != "MSSQL6002" ||
+		d.Replicas[1].Lag != nil ||
+		d.Replicas[1].IfPromoted != "no loss" {
 		t.Errorf("got %+v, %+v", d.Errors, d.Replicas[1])
 	}
 }
@@ -317,7 +426,14 @@ func TestStatus_RefusesWrongUsageBeforeItAsks(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	for _, args := range []string{
-		"sales -o xml", "sales -A", "sales --until=healthy", "sales -w --until=dead", "sales -w --interval 1ms", "a b", "sales --timeout 5s", "sales -o jsonpath={",
+		"sales -o xml",
+		"sales -A",
+		"sales --until=healthy",
+		"sales -w --until=dead",
+		"sales -w --interval 1ms",
+		"a b",
+		"sales --timeout 5s",
+		"sales -o jsonpath={",
 	} {
 		if _, _, err := run(t, a, strings.Fields(args)...); exit.Of(err) != exit.Usage {
 			t.Errorf("%s: got %v, want a usage error", args, err)
@@ -337,13 +453,55 @@ func TestStatus_ExitCodes(t *testing.T) {
 		args     []string
 		want     exit.Code
 	}{
-		{name: "healthy is 0", phase: "Healthy", writable: "True", args: []string{"sales", "--exit-code"}, want: exit.OK},
-		{name: "degraded is 8", phase: "Degraded", writable: "True", args: []string{"sales", "--exit-code"}, want: exit.Degraded},
-		{name: "degraded in the list is 8", phase: "Degraded", writable: "True", args: []string{"--exit-code"}, want: exit.Degraded},
-		{name: "blocked is 9", phase: "Blocked", writable: "False", args: []string{"sales", "--exit-code"}, want: exit.WritesDown},
-		{name: "without the flag a status that can be read is 0", phase: "Blocked", writable: "False", args: []string{"sales"}, want: exit.OK},
-		{name: "a name that is not there is 3", phase: "Healthy", writable: "True", args: []string{"nobody"}, want: exit.NotFound},
-		{name: "a watch that runs out of time is 124", phase: "Degraded", writable: "True", args: []string{"sales", "-w", "--until=healthy", "--interval=500ms", "--timeout=1s"}, want: exit.Timeout},
+		{
+			name:     "healthy is 0",
+			phase:    "Healthy",
+			writable: "True",
+			args:     []string{"sales", "--exit-code"},
+			want:     exit.OK,
+		},
+		{
+			name:     "degraded is 8",
+			phase:    "Degraded",
+			writable: "True",
+			args:     []string{"sales", "--exit-code"},
+			want:     exit.Degraded,
+		},
+		{
+			name:     "degraded in the list is 8",
+			phase:    "Degraded",
+			writable: "True",
+			args:     []string{"--exit-code"},
+			want:     exit.Degraded,
+		},
+		{
+			name:     "blocked is 9",
+			phase:    "Blocked",
+			writable: "False",
+			args:     []string{"sales", "--exit-code"},
+			want:     exit.WritesDown,
+		},
+		{
+			name:     "without the flag a status that can be read is 0",
+			phase:    "Blocked",
+			writable: "False",
+			args:     []string{"sales"},
+			want:     exit.OK,
+		},
+		{
+			name:     "a name that is not there is 3",
+			phase:    "Healthy",
+			writable: "True",
+			args:     []string{"nobody"},
+			want:     exit.NotFound,
+		},
+		{
+			name:     "a watch that runs out of time is 124",
+			phase:    "Degraded",
+			writable: "True",
+			args:     []string{"sales", "-w", "--until=healthy", "--interval=500ms", "--timeout=1s"},
+			want:     exit.Timeout,
+		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -362,7 +520,11 @@ func set(t *testing.T, a *clitest.API, phase, writable string) {
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedField(u.Object, phase, "status", "phase")
 		_ = unstructured.SetNestedSlice(u.Object, []any{map[string]any{
-			"type": "Available", "status": writable, "reason": "AsExpected", "lastTransitionTime": "2026-08-22T08:00:00Z", "message": "",
+			"type":               "Available",
+			"status":             writable,
+			"reason":             "AsExpected",
+			"lastTransitionTime": "2026-08-22T08:00:00Z",
+			"message":            "",
 		}}, "status", "conditions")
 	})
 }
@@ -387,15 +549,31 @@ func TestStatus_OfAnInstance(t *testing.T) {
 	i.Status.Phase = v1alpha1.PhaseRunning
 	i.Status.Endpoint = "one-client:1433"
 	i.Status.Version = "16.0.4195.2"
-	a.Add(t, i, operator(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one-0", Labels: map[string]string{
-		v1alpha1.LabelInstance: "one", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
-	}}, Spec: corev1.PodSpec{NodeName: "node-a"}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}})
+	a.Add(t, i, operator(), &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "prod",
+			Name:      "one-0",
+			Labels: map[string]string{
+				v1alpha1.LabelInstance:  "one",
+				v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+			},
+		},
+		Spec: corev1.PodSpec{NodeName: "node-a"},
+		Status: corev1.PodStatus{
+			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+		},
+	})
 	a.Page("one-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"one-0","server":"running"}`)
 	out, _, err := run(t, a, "one")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"✔ prod/one  Running   ready · endpoint one-client:1433", "Server              running", " on node-a", "operator 1.4.0"} {
+	for _, want := range []string{
+		"✔ prod/one  Running   ready · endpoint one-client:1433",
+		"Server              running",
+		" on node-a",
+		"operator 1.4.0",
+	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing in\n%s", want, out)
 		}
@@ -432,7 +610,9 @@ func TestWatch_InAPipeAppendsWhatChanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := c.out.String()
-	if strings.Count(out, "\n-- ") != 2 || strings.Contains(out, "\x1b") || !strings.Contains(out, "✔ prod/sales  Healthy") {
+	if strings.Count(out, "\n-- ") != 2 ||
+		strings.Contains(out, "\x1b") ||
+		!strings.Contains(out, "✔ prod/sales  Healthy") {
 		t.Errorf("got %q", out)
 	}
 }
@@ -510,11 +690,20 @@ func TestWatch_OnATerminalRedrawsInPlaceAndCtrlCIsNoError(t *testing.T) {
 func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 	t.Parallel()
 	slice := func(pods ...string) *discoveryv1.EndpointSlice {
-		s := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-rw-x", Labels: map[string]string{
-			discoveryv1.LabelServiceName: "sales-rw", v1alpha1.LabelInstance: "sales",
-		}}}
+		s := &discoveryv1.EndpointSlice{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "prod",
+				Name:      "sales-rw-x",
+				Labels: map[string]string{
+					discoveryv1.LabelServiceName: "sales-rw",
+					v1alpha1.LabelInstance:       "sales",
+				},
+			},
+		}
 		for _, p := range pods {
-			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: p}})
+			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{
+				TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: p},
+			})
 		}
 		return s
 	}
@@ -524,8 +713,16 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 		want string
 	}{
 		{name: "to the primary is well", pods: []string{"sales-0"}, want: "✔ prod/sales  Healthy"},
-		{name: "to a secondary is told", pods: []string{"sales-1"}, want: "Service sales-rw routes to sales-1, but the primary is sales-0"},
-		{name: "nowhere is told", pods: nil, want: "MSSQL2018  Service sales-rw has no endpoints, but the primary is sales-0"},
+		{
+			name: "to a secondary is told",
+			pods: []string{"sales-1"},
+			want: "Service sales-rw routes to sales-1, but the primary is sales-0",
+		},
+		{
+			name: "nowhere is told",
+			pods: nil,
+			want: "MSSQL2018  Service sales-rw has no endpoints, but the primary is sales-0",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

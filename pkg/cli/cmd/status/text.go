@@ -108,9 +108,11 @@ func (t *text) oneLine(name string, v status.Verdict) {
 	if t.o.Width > 0 {
 		bare := v
 		bare.Reason = ""
-		v.Reason = humanize.CutEnd(v.Reason, max(t.o.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
+		v.Reason = humanize.CutEnd(v.Reason,
+			max(t.o.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
 	}
-	t.line("%s", strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.paint(st, mark), name, t.paint(st, v.Word), v.Text()), " "))
+	t.line("%s",
+		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.paint(st, mark), name, t.paint(st, v.Word), v.Text()), " "))
 }
 
 func (t *text) summary() {
@@ -119,7 +121,8 @@ func (t *text) summary() {
 	group := d.Group
 	if d.Sequence > 0 {
 		if t.o.wide() {
-			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d", d.Sequence, d.SequenceAgree, len(d.Replicas))
+			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
+				d.Sequence, d.SequenceAgree, len(d.Replicas))
 		} else {
 			group += fmt.Sprintf(" · sequence %d, %d of %d agree", d.Sequence, d.SequenceAgree, len(d.Replicas))
 		}
@@ -128,7 +131,12 @@ func (t *text) summary() {
 	primary := cmp.Or(d.Primary, "-")
 	switch {
 	case d.PrimarySince != nil && t.o.wide():
-		primary += fmt.Sprintf(" for %s (since %s, %s)", humanize.Age(t.o.Now.Sub(*d.PrimarySince)), humanize.RFC3339(*d.PrimarySince), d.PrimaryBy)
+		primary += fmt.Sprintf(
+			" for %s (since %s, %s)",
+			humanize.Age(t.o.Now.Sub(*d.PrimarySince)),
+			humanize.RFC3339(*d.PrimarySince),
+			d.PrimaryBy,
+		)
 	case d.PrimarySince != nil:
 		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.o.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
 	case d.Primary == "" && d.LastPrimary != "":
@@ -146,7 +154,8 @@ func (t *text) summary() {
 	t.nodes(d.Drain, d.SharedNodes)
 	t.endpoints()
 	if d.Contained {
-		t.row("Contained", "logins and jobs are in %s and %s", ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
+		t.row("Contained", "logins and jobs are in %s and %s",
+			ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
 	}
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailingOver {
 		return // the operation in progress needs the room
@@ -188,8 +197,8 @@ func (t *text) fences() {
 	}
 }
 
-// endpoints prints the Services for applications. It leaves out the Service with the group's own name, which routes to any
-// replica.
+// endpoints prints the Services for applications. It leaves out the Service with the group's own name,
+// which routes to any replica.
 func (t *text) endpoints() {
 	d := t.d
 	write := d.WriteEndpoint
@@ -211,7 +220,10 @@ func (t *text) endpoints() {
 func (t *text) problems() {
 	var list []status.Problem
 	for _, p := range t.d.Problems {
-		if len(t.d.Refusals) > 0 && t.d.BlockedReason != "" && p.Reason == t.d.BlockedReason && !strings.Contains(p.Message, advice.NotReplaced) {
+		if len(t.d.Refusals) > 0 &&
+			t.d.BlockedReason != "" &&
+			p.Reason == t.d.BlockedReason &&
+			!strings.Contains(p.Message, advice.NotReplaced) {
 			continue // "Why failover is blocked" has it
 		}
 		if !p.OfBackups() { // the lines about backups have it
@@ -223,7 +235,9 @@ func (t *text) problems() {
 	}
 	t.section("Problems")
 	for _, p := range list {
-		t.line("  %s  %s", t.paint(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "))
+		t.line(
+			"  %s  %s", t.paint(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
+		)
 		for _, f := range p.Fix {
 			t.line("               %s", f)
 		}
@@ -243,8 +257,8 @@ func (t *text) advice() {
 	}
 }
 
-// unseen prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table already
-// shows as not ready.
+// unseen prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table
+// already shows as not ready.
 func (t *text) unseen() {
 	down := map[string]bool{}
 	for _, r := range t.d.Replicas {
@@ -264,7 +278,10 @@ func (t *text) unseen() {
 }
 
 func (t *text) next() {
-	moving := []v1alpha1.Phase{v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting, v1alpha1.PhaseRestoring}
+	moving := []v1alpha1.Phase{
+		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
+		v1alpha1.PhaseRestoring,
+	}
 	if slices.Contains(moving, v1alpha1.Phase(t.d.Phase)) {
 		t.line("\nNext  Nothing to do. To follow it: %s", t.o.Self.Command("status", t.d.Name, "-w"))
 	}

@@ -29,8 +29,10 @@ func (t *text) backups(b status.Backups, name string) {
 func (t *text) encryption(e *status.Encryption) {
 	if e != nil {
 		t.hanging(fmt.Sprintf("  %-18s  ", "Encryption"), 22, map[string]string{
-			status.Encrypted: e.Message, status.Encrypting: "in progress: " + e.Message,
-			status.EncryptionUnknown: "unknown: " + e.Message, status.EncryptionBlocked: "blocked; see Problems",
+			status.Encrypted:         e.Message,
+			status.Encrypting:        "in progress: " + e.Message,
+			status.EncryptionUnknown: "unknown: " + e.Message,
+			status.EncryptionBlocked: "blocked; see Problems",
 		}[e.State])
 	}
 }
@@ -60,10 +62,12 @@ func (t *text) backupRows(b status.Backups, name string) []string {
 		rows = append(rows, "in "+b.Store)
 	}
 	for _, r := range b.Running {
-		rows = append(rows, fmt.Sprintf("in progress on %s: %s, %s %d%%", r.Replica, backups.Printable(r.Database), r.Step, r.Percent))
+		rows = append(rows,
+			fmt.Sprintf("in progress on %s: %s, %s %d%%", r.Replica, backups.Printable(r.Database), r.Step, r.Percent))
 	}
 	if b.SpoolFiles > 0 && (len(b.Problems) > 0 || t.o.Verbose > 0) {
-		rows = append(rows, fmt.Sprintf("not in the store yet: %s (%s)", humanize.Count(b.SpoolFiles, "backup"), humanize.Size(b.SpoolBytes)))
+		rows = append(rows, fmt.Sprintf("not in the store yet: %s (%s)",
+			humanize.Count(b.SpoolFiles, "backup"), humanize.Size(b.SpoolBytes)))
 	}
 	if len(b.NotChecked) > 0 && b.Message == "" {
 		rows = append(rows, "not checked: databases outside the group on "+strings.Join(b.NotChecked, ", "))
@@ -86,7 +90,9 @@ func (t *text) backupProblems(b status.Backups, writable bool) {
 		shown = shown[:min(len(shown), mostBackupProblems)]
 	}
 	// The next try is that of the store, which no conflict waits for.
-	retried := slices.IndexFunc(shown, func(p status.BackupProblem) bool { return p.Severity != backup.SeverityConflict })
+	retried := slices.IndexFunc(shown, func(p status.BackupProblem) bool {
+		return p.Severity != backup.SeverityConflict
+	})
 	for i, p := range shown {
 		mark := "·"
 		if p.Serious() {

@@ -48,7 +48,8 @@ func (x *listScreen) text(w io.Writer) error {
 	t := &text{s: s, o: textOptions{Color: s.ColorOut(), Width: width}}
 	grid := ui.Table{
 		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
-		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"}, Width: width,
+		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
+		Width:  width,
 		Paint: func(col, cell string, row int) string {
 			switch col {
 			case " ", "PHASE":
@@ -73,7 +74,16 @@ func (x *listScreen) text(w io.Writer) error {
 		if r.BackupsFailing {
 			reason = backups.Clauses("backups failing", reason)
 		}
-		grid.Rows = append(grid.Rows, []string{s.Plain(mark), r.Namespace + "/" + r.Name, r.Type, r.Phase, cmp.Or(r.Primary, "-"), r.Ready, safe, cmp.Or(reason, "-")})
+		grid.Rows = append(grid.Rows, []string{
+			s.Plain(mark),
+			r.Namespace + "/" + r.Name,
+			r.Type,
+			r.Phase,
+			cmp.Or(r.Primary, "-"),
+			r.Ready,
+			safe,
+			cmp.Or(reason, "-"),
+		})
 	}
 	_, err := io.WriteString(w, s.Plain(grid.String()))
 	return err

@@ -64,7 +64,9 @@ func (t *text) seeding() {
 		}
 		grid := ui.Table{
 			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"}, Whole: []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"}, Width: t.o.Width,
+			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
+			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+			Width:  t.o.Width,
 			Paint: func(column, cell string, row int) string {
 				if column == "STATE" && (cell == "retry" || cell == "failed") {
 					return t.paint(iostreams.StyleYellow, cell)
@@ -144,7 +146,8 @@ func (t *text) refusals() {
 		t.line("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
 	}
 	if k := d.CommitsWaitFor; k != nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
-		text := fmt.Sprintf("waited for %d %s: every acknowledged commit is on at least that many other replicas", *k, humanize.Plural(*k, "secondary", "secondaries"))
+		text := fmt.Sprintf("waited for %d %s: every acknowledged commit is on at least that many other replicas",
+			*k, humanize.Plural(*k, "secondary", "secondaries"))
 		if *k == 0 {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
@@ -169,8 +172,12 @@ func (t *text) replicas() {
 		return
 	}
 	grid := ui.Table{
-		Header: []string{"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE"},
-		Right:  []string{"SEND Q", "REDO Q", "LAG"}, Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"}, Width: t.o.Width,
+		Header: []string{
+			"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE",
+		},
+		Right: []string{"SEND Q", "REDO Q", "LAG"},
+		Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"},
+		Width: t.o.Width,
 		Paint: t.replicaStyle,
 	}
 	for _, r := range t.d.Replicas {
@@ -183,7 +190,14 @@ func (t *text) replicas() {
 			name += " (" + r.DisplayName + ")"
 		}
 		grid.Rows = append(grid.Rows, []string{
-			name, r.Role, r.Mode, cmp.Or(r.State, "-"), r.IfPromoted, number(r.SendQueue, r, humanize.Size), number(r.RedoQueue, r, humanize.Size), number(r.Lag, r, humanize.Seconds),
+			name,
+			r.Role,
+			r.Mode,
+			cmp.Or(r.State, "-"),
+			r.IfPromoted,
+			number(r.SendQueue, r, humanize.Size),
+			number(r.RedoQueue, r, humanize.Size),
+			number(r.Lag, r, humanize.Seconds),
 			yesNo(r.Ready), since, cmp.Or(r.Node, "-"),
 		})
 	}
@@ -311,7 +325,8 @@ func (t *text) behind() {
 		if db.Message != "" {
 			note = ", " + db.Message
 		}
-		t.line("  %s on %s: %s%s", what, db.Replica, cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
+		t.line("  %s on %s: %s%s", what, db.Replica,
+			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 	if more > 0 {
 		t.line("  and %d more (-v lists them)", more)
@@ -321,7 +336,9 @@ func (t *text) behind() {
 func (t *text) databaseTable() ui.Table {
 	grid := ui.Table{
 		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
-		Right:  []string{"SEND Q", "REDO Q", "LAG"}, Whole: []string{"REPLICA"}, Width: t.o.Width,
+		Right:  []string{"SEND Q", "REDO Q", "LAG"},
+		Whole:  []string{"REPLICA"},
+		Width:  t.o.Width,
 		Paint: func(col, cell string, row int) string {
 			if col == "SYNCHRONIZATION" && !t.d.Databases[row].InStep {
 				return t.paint(iostreams.StyleYellow, cell)
@@ -340,7 +357,13 @@ func (t *text) databaseTable() ui.Table {
 			sync += ", " + db.Message
 		}
 		grid.Rows = append(grid.Rows, []string{
-			db.Name, db.Replica, sync, cmp.Or(strings.ToLower(db.State), "-"), number(db.SendQueue, r, humanize.Size), number(db.RedoQueue, r, humanize.Size), number(db.Lag, r, humanize.Seconds),
+			db.Name,
+			db.Replica,
+			sync,
+			cmp.Or(strings.ToLower(db.State), "-"),
+			number(db.SendQueue, r, humanize.Size),
+			number(db.RedoQueue, r, humanize.Size),
+			number(db.Lag, r, humanize.Seconds),
 		})
 	}
 	return grid
@@ -353,7 +376,11 @@ func (t *text) details() {
 		return
 	}
 	t.section("Conditions")
-	conditions := ui.Table{Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"}, Whole: []string{"TYPE", "STATUS", "REASON", "SINCE"}, Width: t.o.Width}
+	conditions := ui.Table{
+		Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"},
+		Whole:  []string{"TYPE", "STATUS", "REASON", "SINCE"},
+		Width:  t.o.Width,
+	}
 	for _, c := range d.Conditions {
 		since := "-"
 		if c.Since != nil {
@@ -365,7 +392,8 @@ func (t *text) details() {
 	t.certificates()
 	t.expiries(d.Certificates)
 	if b := d.Budget; b != nil {
-		t.section(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required", b.Name, humanize.Count(b.Allowed, "pod"), b.Healthy, b.Wanted))
+		t.section(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
+			b.Name, humanize.Count(b.Allowed, "pod"), b.Healthy, b.Wanted))
 		if b.Held != "" {
 			t.line("  %s", b.Held)
 		}
@@ -405,7 +433,9 @@ func (t *text) events(list []cluster.Event, name string) {
 		if e.Count > 1 {
 			times = fmt.Sprintf(" (%d times)", e.Count)
 		}
-		t.line("  %4s  %s  %-*s  %s: %s%s", humanize.Age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason, strings.ReplaceAll(e.Message, "\n", " "), times)
+		t.line("  %4s  %s  %-*s  %s: %s%s",
+			humanize.Age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason,
+			strings.ReplaceAll(e.Message, "\n", " "), times)
 	}
 }
 
@@ -422,12 +452,16 @@ func (t *text) settings() {
 }
 
 func (t *text) certificates() {
-	grid := ui.Table{Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"}, Width: t.o.Width, Paint: func(col, cell string, row int) string {
-		if col == "ENDPOINT" && cell == "STOPPED" {
-			return t.paint(iostreams.StyleYellow, cell)
-		}
-		return cell
-	}}
+	grid := ui.Table{
+		Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"},
+		Width:  t.o.Width,
+		Paint: func(col, cell string, row int) string {
+			if col == "ENDPOINT" && cell == "STOPPED" {
+				return t.paint(iostreams.StyleYellow, cell)
+			}
+			return cell
+		},
+	}
 	for _, r := range t.d.Replicas {
 		expires := "?"
 		remains := "?"

@@ -34,11 +34,17 @@ func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
 		progress += " · joining the group"
 	}
 	if v1alpha1.Following(nil, r) {
-		progress = fmt.Sprintf("%d of %s following %s", r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), cmp.Or(r.Standby.Source, "the archive"))
+		progress = fmt.Sprintf(
+			"%d of %s following %s",
+			r.RestoredDatabases,
+			humanize.Count(int(r.TotalDatabases), "database"),
+			cmp.Or(r.Standby.Source, "the archive"),
+		)
 	}
 	row("Progress", progress)
 	if s := r.Standby; s != nil && s.Request != "" {
-		row("Cutover", s.Request+": "+backups.Printable(cmp.Or(s.Waiting, "the standby has the last backups; to open it, run the cutover again")))
+		row("Cutover", s.Request+": "+
+			backups.Printable(cmp.Or(s.Waiting, "the standby has the last backups; to open it, run the cutover again")))
 	}
 	for _, d := range r.Databases {
 		switch name := backups.Printable(d.Name); backup.DatabaseState(d.State) {

@@ -15,7 +15,9 @@ import (
 func (t *text) volumes(all []status.Volume, replicas []status.ReplicaRow) {
 	var rows, unknown []string
 	for _, kind := range v1alpha1.VolumeKinds() {
-		if same := slices.DeleteFunc(slices.Clone(all), func(v status.Volume) bool { return v.Name != string(kind) }); len(same) > 0 {
+		if same := slices.DeleteFunc(slices.Clone(all), func(v status.Volume) bool {
+			return v.Name != string(kind)
+		}); len(same) > 0 {
 			rows = append(rows, volumeRow(same, len(replicas) > 1))
 		}
 	}
@@ -41,8 +43,12 @@ func volumeRow(same []status.Volume, several bool) string {
 	if several {
 		row += " on " + fullest.Replica
 	}
-	if filling := slices.DeleteFunc(same, func(v status.Volume) bool { return v.FullInSeconds == nil }); len(filling) > 0 && fullest.UsedPercent < 100 {
-		first := slices.MinFunc(filling, func(a, b status.Volume) int { return cmp.Compare(*a.FullInSeconds, *b.FullInSeconds) })
+	if filling := slices.DeleteFunc(same, func(v status.Volume) bool {
+		return v.FullInSeconds == nil
+	}); len(filling) > 0 && fullest.UsedPercent < 100 {
+		first := slices.MinFunc(filling, func(a, b status.Volume) int {
+			return cmp.Compare(*a.FullInSeconds, *b.FullInSeconds)
+		})
 		row += " · full in ~" + humanize.Seconds(max(int64(*first.FullInSeconds), 1))
 		if first.Replica != fullest.Replica {
 			row += " on " + first.Replica

@@ -20,12 +20,20 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		exit   int
 	}{
 		"it answers": {change: func(*status.Input) {}, want: "writes unknown", exit: 8},
-		"its database is broken": {change: func(in *status.Input) {
-			r := in.Reports["sales-0"]
-			r.Unusable = []string{"crm: SUSPECT"}
-			in.Reports["sales-0"] = r
-		}, want: "writes down for 1h", exit: 9},
-		"only others answer": {change: func(in *status.Input) { delete(in.Reports, "sales-0") }, want: "writes down for 1h", exit: 9},
+		"its database is broken": {
+			change: func(in *status.Input) {
+				r := in.Reports["sales-0"]
+				r.Unusable = []string{"crm: SUSPECT"}
+				in.Reports["sales-0"] = r
+			},
+			want: "writes down for 1h",
+			exit: 9,
+		},
+		"only others answer": {
+			change: func(in *status.Input) { delete(in.Reports, "sales-0") },
+			want:   "writes down for 1h",
+			exit:   9,
+		},
 		"no server is asked": {change: func(in *status.Input) { in.Reports = nil }, want: "writes unknown", exit: 8},
 	} {
 		g, in := group()
@@ -38,7 +46,8 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		if err := writeText(out, s, d, textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)
 		}
-		if verdict, _, _ := strings.Cut(out.String(), "\n"); !strings.Contains(verdict, tc.want) || d.ExitCode != tc.exit {
+		if verdict, _, _ := strings.Cut(out.String(), "\n"); !strings.Contains(verdict, tc.want) ||
+			d.ExitCode != tc.exit {
 			t.Errorf("%s: exit code %d, want %d and %q in %s", name, d.ExitCode, tc.exit, tc.want, verdict)
 		}
 	}

@@ -21,20 +21,34 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	limit := resource.MustParse("60Gi")
 	g.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: &limit}
 	g.Status.Conditions = []metav1.Condition{{
-		Type: v1alpha1.ConditionStoragePressure, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonGrowthLimitReached,
+		Type:    v1alpha1.ConditionStoragePressure,
+		Status:  metav1.ConditionTrue,
+		Reason:  v1alpha1.ReasonGrowthLimitReached,
 		Message: "almost full; hint: kubectl mssql resize demo --max-storage 90Gi -n db",
 	}}
 	report := func(used int64, perHour float64) managerapi.Report {
-		return managerapi.Report{Volumes: []ag.VolumeUse{{Kind: "data", UsedBytes: used << 30, AvailableBytes: (60 - used) << 30, BytesPerSecond: perHour * (1 << 30) / 3600}}}
+		return managerapi.Report{
+			Volumes: []ag.VolumeUse{{
+				Kind:           "data",
+				UsedBytes:      used << 30,
+				AvailableBytes: (60 - used) << 30,
+				BytesPerSecond: perHour * (1 << 30) / 3600,
+			}},
+		}
 	}
 	self := cmdline.Program{Name: "kubectl mssql", Namespace: "db", Cluster: " --context east"}
-	in := status.Input{Group: g, Self: self, Reports: map[string]managerapi.Report{"demo-0": report(20, 0), "demo-1": report(52, 1), "demo-2": {}}}
+	in := status.Input{
+		Group:   g,
+		Self:    self,
+		Reports: map[string]managerapi.Report{"demo-0": report(20, 0), "demo-1": report(52, 1), "demo-2": {}},
+	}
 	d := status.Build(in)
 	screen := &text{d: d}
 	screen.volumes(d.Volumes, d.Replicas)
 	screen.problems()
 	for _, want := range []string{
-		"  Volumes             data 87% of 60GB on demo-1 · full in ~8h · grows up to 60Gi\n", "not measured on demo-2\n",
+		"  Volumes             data 87% of 60GB on demo-1 · full in ~8h · grows up to 60Gi\n",
+		"not measured on demo-2\n",
 		"MSSQL1051  almost full\n", "kubectl mssql resize demo --max-storage 90Gi -n db --context east\n",
 	} {
 		if !strings.Contains(screen.b.String(), want) {
@@ -61,12 +75,54 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		size, free    int64
 		want          string
 	}{
-		"healthy":                {replica: "sales-0", kind: "log", phase: v1alpha1.PhaseHealthy, size: 1000, free: 14, want: "writes may fail: log volume 99% full"},
-		"degraded":               {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseDegraded, size: 100_000, free: 0, want: "writes may fail: data volume 100% full"},
-		"no room for one growth": {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseHealthy, size: 1000, free: 60, want: "writes may fail: data volume 94% full"},
-		"room is left":           {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseDegraded, size: 100_000, free: 4000, want: ""},
-		"only backups":           {replica: "sales-0", kind: "backup", phase: v1alpha1.PhaseDegraded, size: 1000, free: 0, want: ""},
-		"a secondary":            {replica: "sales-1", kind: "data", phase: v1alpha1.PhaseDegraded, size: 1000, free: 0, want: ""},
+		"healthy": {
+			replica: "sales-0",
+			kind:    "log",
+			phase:   v1alpha1.PhaseHealthy,
+			size:    1000,
+			free:    14,
+			want:    "writes may fail: log volume 99% full",
+		},
+		"degraded": {
+			replica: "sales-0",
+			kind:    "data",
+			phase:   v1alpha1.PhaseDegraded,
+			size:    100_000,
+			free:    0,
+			want:    "writes may fail: data volume 100% full",
+		},
+		"no room for one growth": {
+			replica: "sales-0",
+			kind:    "data",
+			phase:   v1alpha1.PhaseHealthy,
+			size:    1000,
+			free:    60,
+			want:    "writes may fail: data volume 94% full",
+		},
+		"room is left": {
+			replica: "sales-0",
+			kind:    "data",
+			phase:   v1alpha1.PhaseDegraded,
+			size:    100_000,
+			free:    4000,
+			want:    "",
+		},
+		"only backups": {
+			replica: "sales-0",
+			kind:    "backup",
+			phase:   v1alpha1.PhaseDegraded,
+			size:    1000,
+			free:    0,
+			want:    "",
+		},
+		"a secondary": {
+			replica: "sales-1",
+			kind:    "data",
+			phase:   v1alpha1.PhaseDegraded,
+			size:    1000,
+			free:    0,
+			want:    "",
+		},
 	} {
 		g, in := group()
 		g.Status.Phase = c.phase
@@ -77,7 +133,11 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		screen := &text{d: status.Build(in)}
 		screen.verdict()
 		d, line, fine := screen.d, screen.b.String(), c.want == ""
-		if !strings.Contains(line, c.want) || strings.Contains(line, "writes OK") != fine || d.Writable != fine || d.Level != status.LevelWarn || d.ExitCode != 8 {
+		if !strings.Contains(line, c.want) ||
+			strings.Contains(line, "writes OK") != fine ||
+			d.Writable != fine ||
+			d.Level != status.LevelWarn ||
+			d.ExitCode != 8 {
 			t.Errorf("%s: writable %t, level %s, exit code %d: %s", name, d.Writable, d.Level, d.ExitCode, line)
 		}
 	}
@@ -90,10 +150,16 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	screen := &text{}
 	screen.instance(d)
 	const want = "writes may fail: data volume 100% full"
-	if line, _, _ := strings.Cut(screen.b.String(), "\n"); !strings.Contains(line, want) || d.Reason != want || d.Level != status.LevelWarn || d.ExitCode != 8 {
+	if line, _, _ := strings.Cut(screen.b.String(), "\n"); !strings.Contains(line, want) ||
+		d.Reason != want ||
+		d.Level != status.LevelWarn ||
+		d.ExitCode != 8 {
 		t.Errorf("an instance: reason %q, level %s, exit code %d: %s", d.Reason, d.Level, d.ExitCode, line)
 	}
-	if _, _, what := (&oneScreen{o: &Options{}, seen: status.Seen{Instance: &d}}).verdict(); !strings.Contains(what, "full volume") {
+	if _, _, what := (&oneScreen{
+		o:    &Options{},
+		seen: status.Seen{Instance: &d},
+	}).verdict(); !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}
 }

@@ -21,8 +21,18 @@ func cutOff() status.Input {
 	st := &g.Status
 	st.Phase = v1alpha1.PhaseBlocked
 	st.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonCommitsBlocked, LastTransitionTime: ago(13 * time.Second)},
-		{Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: ag.ReasonCommitPending, LastTransitionTime: ago(13 * time.Second)},
+		{
+			Type:               v1alpha1.ConditionAvailable,
+			Status:             metav1.ConditionFalse,
+			Reason:             v1alpha1.ReasonCommitsBlocked,
+			LastTransitionTime: ago(13 * time.Second),
+		},
+		{
+			Type:               v1alpha1.ConditionFailoverBlocked,
+			Status:             metav1.ConditionTrue,
+			Reason:             ag.ReasonCommitPending,
+			LastTransitionTime: ago(13 * time.Second),
+		},
 	}
 	st.Outages = []v1alpha1.Outage{{StartedAt: ago(104 * time.Second)}}
 	for i := 1; i < 3; i++ {
@@ -51,29 +61,54 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 	}{
 		"the outage counts from its start": {in: cutOff(), says: "writes down for 1m44s", never: "writes OK"},
 		"the network, and no data loss":    {in: cutOff(), says: "port 5022", never: "accept data loss"},
-		"no operator, and no secondary":    {in: changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }), says: "writes down", never: "writes OK"},
-		"why a cut-off primary stays": {in: changed(cutOff(), func(in *status.Input) {
-			in.Group.Status.Conditions[1].Message = "commits are blocked: " + advice.NotReplaced + " before 06:04:53 UTC"
-		}), says: "06:04:53", never: "writes OK"},
+		"no operator, and no secondary": {
+			in:    changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }),
+			says:  "writes down",
+			never: "writes OK",
+		},
+		"why a cut-off primary stays": {
+			in: changed(cutOff(), func(in *status.Input) {
+				in.Group.Status.Conditions[1].Message = "commits are blocked: " + advice.NotReplaced +
+					" before 06:04:53 UTC"
+			}),
+			says:  "06:04:53",
+			never: "writes OK",
+		},
 		"no operator": {in: operatorDownScreen(), says: "writes unknown", never: "writes OK"},
-		"a Service without endpoints": {in: changed(healthyScreen(), func(in *status.Input) {
-			in.LeadsKnown = true
-			in.WritesLeadTo = nil
-		}),
-			says: "writes down", never: "writes OK"},
-		"slow commits": {in: changed(healthyScreen(), func(in *status.Input) {
-			in.Group.Status.Phase = v1alpha1.PhaseDegraded
-			in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown, v1alpha1.ReasonCommitsSlow
-		}), says: "writes unknown", never: "writes OK"},
-		"an operation past its deadline": {in: changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), says: "past its limit of", never: "of at most"},
-		"a pending pod that stepped aside": {in: changed(healthyScreen(), func(in *status.Input) {
-			r := &in.Group.Status.ReplicaStatuses[2]
-			r.State = "pending"
-			r.Ready = false
-			lose(*in, r.Name, time.Minute, "")
-			edit(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
-			edit(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })
-		}), says: "sales-2 is pending", never: "has suspended databases"},
+		"a Service without endpoints": {
+			in: changed(healthyScreen(), func(in *status.Input) {
+				in.LeadsKnown = true
+				in.WritesLeadTo = nil
+			}),
+			says:  "writes down",
+			never: "writes OK",
+		},
+		"slow commits": {
+			in: changed(healthyScreen(), func(in *status.Input) {
+				in.Group.Status.Phase = v1alpha1.PhaseDegraded
+				in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown,
+					v1alpha1.ReasonCommitsSlow
+			}),
+			says:  "writes unknown",
+			never: "writes OK",
+		},
+		"an operation past its deadline": {
+			in:    changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }),
+			says:  "past its limit of",
+			never: "of at most",
+		},
+		"a pending pod that stepped aside": {
+			in: changed(healthyScreen(), func(in *status.Input) {
+				r := &in.Group.Status.ReplicaStatuses[2]
+				r.State = "pending"
+				r.Ready = false
+				lose(*in, r.Name, time.Minute, "")
+				edit(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
+				edit(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })
+			}),
+			says:  "sales-2 is pending",
+			never: "has suspended databases",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

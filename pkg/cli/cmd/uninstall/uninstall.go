@@ -64,9 +64,12 @@ without automatic failover.`,
 	fl := cmd.Flags()
 	fl.BoolVar(&o.DryRun, "dry-run", false, "Show what would be removed; change nothing")
 	fl.BoolVarP(&o.Yes, "yes", "y", false, "Skip the confirmation prompt")
-	fl.StringSliceVar(&o.WatchNamespaces, "watch-namespaces", nil, "Namespaces in which the operator has Roles; by default those of the last installation")
-	fl.BoolVar(&o.DeleteCRDs, "delete-crds", false, "Also remove the CRDs; refused while a group, an instance, a database or a login exists")
-	fl.StringVar(&o.Confirm, "confirm", "", "With --delete-crds: name of the operator's namespace, instead of typing it")
+	fl.StringSliceVar(&o.WatchNamespaces, "watch-namespaces", nil,
+		"Namespaces in which the operator has Roles; by default those of the last installation")
+	fl.BoolVar(&o.DeleteCRDs, "delete-crds", false,
+		"Also remove the CRDs; refused while a group, an instance, a database or a login exists")
+	fl.StringVar(&o.Confirm, "confirm", "",
+		"With --delete-crds: name of the operator's namespace, instead of typing it")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 	fl.BoolVarP(&o.Verbose, "verbose", "v", false, "List every object in the plan")
 	return cmd
@@ -108,7 +111,8 @@ func (o *Options) Run(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
 	if left := waitGone(waiting, c, targets); left != nil {
-		report.Warn("%s is still being deleted; wait until it is gone before you install again", manifests.Describe(left))
+		report.Warn("%s is still being deleted; wait until it is gone before you install again",
+			manifests.Describe(left))
 	}
 	report.Done("operator removed; %s", kept(present.servers))
 	return nil
@@ -148,7 +152,8 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 		}
 		for _, i := range others {
 			if i.Namespace != o.Namespace {
-				return nil, exit.Errorf(exit.Refused, "leave out --delete-crds", "cannot remove the CRDs: the operator in namespace %s uses them too", i.Namespace)
+				return nil, exit.Errorf(exit.Refused, "leave out --delete-crds",
+					"cannot remove the CRDs: the operator in namespace %s uses them too", i.Namespace)
 			}
 		}
 	}
@@ -165,7 +170,8 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 			options += " " + f.String()
 		}
 		if options != "" {
-			fmt.Fprintf(o.Streams.ErrOut, "The stored options are removed too. To install the operator again, repeat them:%s\n", options)
+			fmt.Fprintf(o.Streams.ErrOut,
+				"The stored options are removed too. To install the operator again, repeat them:%s\n", options)
 		}
 	}
 	var out []*unstructured.Unstructured
@@ -182,7 +188,8 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 	}
 	if o.DeleteCRDs { // the operator first, the definitions last
 		slices.SortStableFunc(out, func(a, b *unstructured.Unstructured) int {
-			return boolInt(a.GetKind() == "CustomResourceDefinition") - boolInt(b.GetKind() == "CustomResourceDefinition")
+			return boolInt(a.GetKind() ==
+				"CustomResourceDefinition") - boolInt(b.GetKind() == "CustomResourceDefinition")
 		})
 	}
 	return append(left, out...), nil
@@ -210,23 +217,28 @@ func (o *Options) plan(targets []*unstructured.Unstructured, present users) {
 		}
 	}
 	if more := len(targets) - len(names); more > 0 {
-		names = slices.Insert(names, 0, fmt.Sprintf("its Deployment, roles and other objects, %d in all   (-v lists them)", more))
+		names = slices.Insert(names, 0,
+			fmt.Sprintf("its Deployment, roles and other objects, %d in all   (-v lists them)", more))
 	}
-	fmt.Fprintf(o.Streams.ErrOut, "Remove the operator from namespace %s\n  remove %s\n", o.Namespace, strings.Join(names, "\n         "))
+	fmt.Fprintf(o.Streams.ErrOut, "Remove the operator from namespace %s\n  remove %s\n",
+		o.Namespace, strings.Join(names, "\n         "))
 	stays := "CRDs, Secrets, volumes, the namespace"
 	if o.DeleteCRDs {
 		stays = "Secrets, volumes, the namespace"
 	}
 	fmt.Fprintf(o.Streams.ErrOut, "  keep   %s\n", stays)
 	if len(present.servers) > 0 {
-		fmt.Fprintf(o.Streams.ErrOut, "  runs   %s: without automatic failover until the operator is back\n", strings.Join(present.servers, ", "))
+		fmt.Fprintf(o.Streams.ErrOut, "  runs   %s: without automatic failover until the operator is back\n",
+			strings.Join(present.servers, ", "))
 	}
 	if len(present.backedUp) > 0 {
-		fmt.Fprintf(o.Streams.ErrOut, "  backup %s: the store and the recovery keys stay, and a running primary continues its schedule; "+
-			"a changed policy or store key does not reach it\n", strings.Join(present.backedUp, ", "))
+		fmt.Fprintf(o.Streams.ErrOut,
+			"  backup %s: the store and the recovery keys stay, and a running primary continues its schedule; "+
+				"a changed policy or store key does not reach it\n", strings.Join(present.backedUp, ", "))
 	}
 	if len(present.held) > 0 {
-		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n", strings.Join(present.held, ", "))
+		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n",
+			strings.Join(present.held, ", "))
 	}
 }
 
@@ -242,8 +254,8 @@ func (o *Options) confirm() error {
 
 // users are what needs the CRDs, as "sqlag/ns/name".
 type users struct {
-	// servers are groups and instances, declared are databases and logins. Those of them that are held have a finalizer,
-	// which only the operator takes away.
+	// servers are groups and instances, declared are databases and logins. Those of them that are held have a
+	// finalizer, which only the operator takes away.
 	servers, declared, held []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
@@ -266,7 +278,12 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 		list        client.ObjectList
 		names       *[]string
 	}{
-		{short: "sqlag", what: "availability groups", list: &v1alpha1.SQLServerAvailabilityGroupList{}, names: &u.servers},
+		{
+			short: "sqlag",
+			what:  "availability groups",
+			list:  &v1alpha1.SQLServerAvailabilityGroupList{},
+			names: &u.servers,
+		},
 		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &u.servers},
 		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &u.declared},
 		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &u.declared},
@@ -284,7 +301,9 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 			if policyOf(item).Managed() {
 				u.backedUp = append(u.backedUp, name)
 			}
-			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool { return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin }) {
+			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool {
+				return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin
+			}) {
 				u.held = append(u.held, name)
 			}
 			return nil

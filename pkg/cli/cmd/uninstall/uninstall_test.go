@@ -73,15 +73,23 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 		t.Errorf("the options are lost without a word:\n%s", text)
 	}
 	for _, w := range a.Writes() {
-		if w.Verb != "delete" || slices.Contains([]string{"namespaces", "customresourcedefinitions", "secrets", "persistentvolumeclaims", "sqlserveravailabilitygroups"}, w.Resource) {
+		if w.Verb != "delete" ||
+			slices.Contains([]string{
+				"namespaces", "customresourcedefinitions", "secrets", "persistentvolumeclaims",
+				"sqlserveravailabilitygroups",
+			}, w.Resource) {
 			t.Errorf("did %s", w)
 		}
 	}
 	for _, gone := range []struct{ resource, ns, name string }{
-		{resource: "deployments", ns: manifests.DefaultNamespace, name: manifests.Name}, {resource: "roles", ns: "prod", name: manifests.Name}, {resource: "networkpolicies", ns: manifests.DefaultNamespace, name: manifests.Name},
-		{resource: "podmonitors", ns: manifests.DefaultNamespace, name: manifests.Name}, {resource: "prometheusrules", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "deployments", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "roles", ns: "prod", name: manifests.Name},
+		{resource: "networkpolicies", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "podmonitors", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "prometheusrules", ns: manifests.DefaultNamespace, name: manifests.Name},
 		{resource: "configmaps", ns: manifests.DefaultNamespace, name: "kubectl-mssql-dashboard-groups"},
-		{resource: "configmaps", ns: manifests.DefaultNamespace, name: manifests.SettingsName}, {resource: "clusterroles", ns: "", name: manifests.Name + "-cluster"},
+		{resource: "configmaps", ns: manifests.DefaultNamespace, name: manifests.SettingsName},
+		{resource: "clusterroles", ns: "", name: manifests.Name + "-cluster"},
 	} {
 		if a.Get(gone.resource, gone.ns, gone.name) != nil {
 			t.Errorf("%s %s/%s is left", gone.resource, gone.ns, gone.name)
@@ -92,24 +100,36 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 	}
 }
 
-// Only the operator takes away the finalizers of databases and logins: without it they stay for ever, and so do their CRDs.
+// Only the operator takes away the finalizers of databases and logins: without it they stay for ever, and
+// so do their CRDs.
 func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
 	db := &v1alpha1.SQLServerDatabase{}
 	l := &v1alpha1.SQLServerLogin{}
-	db.TypeMeta, l.TypeMeta = metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"}, metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerLogin"}
-	db.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "orders", Finalizers: []string{v1alpha1.FinalizerDatabase}}
+	db.TypeMeta, l.TypeMeta = metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
+		metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerLogin"}
+	db.ObjectMeta = metav1.ObjectMeta{
+		Namespace:  "prod",
+		Name:       "orders",
+		Finalizers: []string{v1alpha1.FinalizerDatabase},
+	}
 	l.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "web"}
 	a.Add(t, db)
 	a.Add(t, l)
 	err, _ := call(t, a, "--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace)
-	if exit.Of(err) != exit.Refused || !strings.Contains(err.Error(), "sqldb/prod/orders") || !strings.Contains(err.Error(), "sqllogin/prod/web") || len(a.Writes()) > 0 {
+	if exit.Of(err) != exit.Refused ||
+		!strings.Contains(err.Error(), "sqldb/prod/orders") ||
+		!strings.Contains(err.Error(), "sqllogin/prod/web") ||
+		len(a.Writes()) > 0 {
 		t.Errorf("with --delete-crds: %v, wrote %v", err, a.Writes())
 	}
 	err, text := call(t, a, "--yes")
-	if err != nil || !strings.Contains(text, "sqldb/prod/orders: cannot be deleted") || strings.Contains(text, "sqllogin/prod/web") || strings.Contains(text, "orders keep running") {
+	if err != nil ||
+		!strings.Contains(text, "sqldb/prod/orders: cannot be deleted") ||
+		strings.Contains(text, "sqllogin/prod/web") ||
+		strings.Contains(text, "orders keep running") {
 		t.Errorf("%v\n%s", err, text)
 	}
 }
@@ -121,17 +141,33 @@ func TestUninstall_Refusals(t *testing.T) {
 		args                []string
 		code                exit.Code
 	}{
-		"the definitions are in use":                    {group: true, args: []string{"--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace}, code: exit.Refused},
-		"another operator uses them":                    {second: true, args: []string{"--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace}, code: exit.Refused},
-		"nobody was asked":                              {code: exit.NotConfirmed},
-		"--yes alone is not enough for definitions":     {args: []string{"--delete-crds", "--yes"}, code: exit.NotConfirmed},
-		"another word than the namespace was typed":     {args: []string{"--delete-crds", "--yes", "--confirm", "x"}, code: exit.NotConfirmed},
-		"Helm manages it":                               {helm: true, args: []string{"--yes"}, code: exit.Refused},
+		"the definitions are in use": {
+			group: true,
+			args:  []string{"--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace},
+			code:  exit.Refused,
+		},
+		"another operator uses them": {
+			second: true,
+			args:   []string{"--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace},
+			code:   exit.Refused,
+		},
+		"nobody was asked": {code: exit.NotConfirmed},
+		"--yes alone is not enough for definitions": {
+			args: []string{"--delete-crds", "--yes"},
+			code: exit.NotConfirmed,
+		},
+		"another word than the namespace was typed": {
+			args: []string{"--delete-crds", "--yes", "--confirm", "x"},
+			code: exit.NotConfirmed,
+		},
+		"Helm manages it": {helm: true, args: []string{"--yes"}, code: exit.Refused},
 		"nothing is wrong, but it is only a dry run":    {args: []string{"--dry-run"}, code: exit.OK},
 		"a dry run with a group that keeps definitions": {group: true, args: []string{"--dry-run"}, code: exit.OK},
 	} {
 		a := clitest.Start(t)
-		install(t, a, func(o *manifests.Options) { o.WatchNamespaces = []string{"prod"} }, func(u *unstructured.Unstructured) {
+		install(t, a, func(o *manifests.Options) {
+			o.WatchNamespaces = []string{"prod"}
+		}, func(u *unstructured.Unstructured) {
 			if tc.helm && u.GetKind() == "Deployment" {
 				u.SetAnnotations(map[string]string{"meta.helm.sh/release-name": "sql"})
 			}
@@ -187,7 +223,8 @@ func TestUninstall_SaysWhatHappensToBackups(t *testing.T) {
 	g := group()
 	g.Spec.Backup = &v1alpha1.BackupSpec{}
 	a.Add(t, g)
-	if err, text := call(t, a, "--dry-run"); err != nil || !strings.Contains(text, "backup sqlag/prod/sales: the store and the recovery keys stay") {
+	if err, text := call(t, a, "--dry-run"); err != nil ||
+		!strings.Contains(text, "backup sqlag/prod/sales: the store and the recovery keys stay") {
 		t.Errorf("%v\n%s", err, text)
 	}
 }
@@ -196,14 +233,18 @@ func TestUninstall_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
-	if _, text := call(t, a, "--dry-run", "--delete-crds"); iostreams.Rows(text, 120) > 10 || strings.Count(text, "CustomResourceDefinition") != 4 {
+	if _, text := call(t, a, "--dry-run", "--delete-crds"); iostreams.Rows(text, 120) > 10 ||
+		strings.Count(text, "CustomResourceDefinition") != 4 {
 		t.Errorf("want each CRD in at most ten lines:\n%s", text)
 	}
 	a.Add(t, group())
-	if _, text := call(t, a, "--dry-run"); iostreams.Rows(text, 120) > 10 || !strings.Contains(text, "without automatic failover") || !strings.Contains(text, "-v lists them") {
+	if _, text := call(t, a, "--dry-run"); iostreams.Rows(text, 120) > 10 ||
+		!strings.Contains(text, "without automatic failover") ||
+		!strings.Contains(text, "-v lists them") {
 		t.Errorf("without -v:\n%s", text)
 	}
-	if _, text := call(t, a, "--dry-run", "-v"); !strings.Contains(text, "ServiceAccount mssql-system/") || strings.Contains(text, "-v lists them") {
+	if _, text := call(t, a, "--dry-run", "-v"); !strings.Contains(text, "ServiceAccount mssql-system/") ||
+		strings.Contains(text, "-v lists them") {
 		t.Errorf("with -v:\n%s", text)
 	}
 }

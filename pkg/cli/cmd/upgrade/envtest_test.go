@@ -72,7 +72,10 @@ func TestUpgrade_OnARealAPIServer(t *testing.T) {
 	kept := func() string {
 		t.Helper()
 		cm := settings()
-		if err := c.Get(t.Context(), client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.SettingsName}, cm); err != nil {
+		if err := c.Get(t.Context(), client.ObjectKey{
+			Namespace: manifests.DefaultNamespace,
+			Name:      manifests.SettingsName,
+		}, cm); err != nil {
 			t.Fatal(err)
 		}
 		return cm.GetResourceVersion()
@@ -110,11 +113,17 @@ func TestUpgrade_OnARealAPIServer(t *testing.T) {
 func conflicts(t *testing.T, c client.Client, call func(...string) result) {
 	t.Helper()
 	theirs := &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "apps/v1", "kind": "Deployment",
-		"metadata": map[string]any{"namespace": manifests.DefaultNamespace, "name": manifests.Name},
-		"spec":     map[string]any{"replicas": int64(5)},
+		"apiVersion": "apps/v1",
+		"kind":       "Deployment",
+		"metadata":   map[string]any{"namespace": manifests.DefaultNamespace, "name": manifests.Name},
+		"spec":       map[string]any{"replicas": int64(5)},
 	}}
-	if err := c.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(theirs), client.FieldOwner("autoscaler"), client.ForceOwnership); err != nil {
+	if err := c.Apply(
+		t.Context(),
+		client.ApplyConfigurationFromUnstructured(theirs),
+		client.FieldOwner("autoscaler"),
+		client.ForceOwnership,
+	); err != nil {
 		t.Fatal(err)
 	}
 	r := call("--wait=false")
@@ -125,7 +134,9 @@ func conflicts(t *testing.T, c client.Client, call func(...string) result) {
 		t.Error(r.err)
 	}
 	var d appsv1.Deployment
-	if err := c.Get(t.Context(), client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}, &d); err != nil || *d.Spec.Replicas != 2 {
+	if err := c.Get(
+		t.Context(), client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}, &d,
+	); err != nil || *d.Spec.Replicas != 2 {
 		t.Errorf("%v, %d replicas", err, *d.Spec.Replicas)
 	}
 }

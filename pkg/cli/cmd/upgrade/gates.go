@@ -38,8 +38,10 @@ func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstru
 			defined = append(defined, v.Name)
 		}
 		if lost := check.Lost(live.Status.StoredVersions, defined); len(lost) > 0 {
-			return exit.Errorf(exit.Refused, "rewrite all objects in a version that is kept, then remove the old one from status.storedVersions",
-				"objects of %s are stored as %s, which this version does not define", u.GetName(), strings.Join(lost, ", "))
+			return exit.Errorf(exit.Refused,
+				"rewrite all objects in a version that is kept, then remove the old one from status.storedVersions",
+				"objects of %s are stored as %s, which this version does not define",
+				u.GetName(), strings.Join(lost, ", "))
 		}
 	}
 	return nil

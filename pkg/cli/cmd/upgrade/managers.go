@@ -22,7 +22,10 @@ func databasesLine(ctx context.Context, c client.Reader, watched []string, to st
 	var versions []string
 	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(watched))) {
 		var pods corev1.PodList
-		if c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}) != nil {
+		if c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
+			v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+			v1alpha1.LabelName:      v1alpha1.AppName,
+		}) != nil {
 			return line + "; instance managers keep their version until their next restart"
 		}
 		for i := range pods.Items {

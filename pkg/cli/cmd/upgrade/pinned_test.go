@@ -23,11 +23,16 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 			_ = unstructured.SetNestedSlice(u.Object, containers, "spec", "template", "spec", "containers")
 		case u.GetName() == manifests.SettingsName:
 			text, _, _ := unstructured.NestedString(u.Object, "data", "settings.yaml")
-			_ = unstructured.SetNestedField(u.Object, strings.Replace(text, tagged, tagged+digest, 1), "data", "settings.yaml")
+			_ = unstructured.SetNestedField(
+				u.Object, strings.Replace(text, tagged, tagged+digest, 1), "data", "settings.yaml",
+			)
 		}
 	})
 	r := call(t, a)
-	if r.err != nil || !strings.Contains(r.errOut, "names one build") || !strings.Contains(r.errOut, "its version is still 0.1.0") || strings.Contains(r.errOut, "-> "+version.Get().Version) {
+	if r.err != nil ||
+		!strings.Contains(r.errOut, "names one build") ||
+		!strings.Contains(r.errOut, "its version is still 0.1.0") ||
+		strings.Contains(r.errOut, "-> "+version.Get().Version) {
 		t.Errorf("%v\n%s", r.err, r.errOut)
 	}
 	r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest)

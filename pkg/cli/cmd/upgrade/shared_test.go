@@ -15,7 +15,11 @@ import (
 // All operators of a cluster share the CRDs.
 func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 	t.Parallel()
-	for tag, code := range map[string]exit.Code{"9.0.0": exit.Refused, version.Get().Version: exit.OK, "mine": exit.OK} {
+	for tag, code := range map[string]exit.Code{
+		"9.0.0":               exit.Refused,
+		version.Get().Version: exit.OK,
+		"mine":                exit.OK,
+	} {
 		a := cluster(t, nil)
 		o := manifests.Default()
 		o.Namespace = "other"
@@ -34,7 +38,8 @@ func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 		if r.code != code {
 			t.Errorf("beside version %s: exit code %d, %v", tag, r.code, r.err)
 		}
-		if code == exit.Refused && (!strings.Contains(r.err.Error(), "namespace other, version 9.0.0") || len(a.Writes()) > 0) {
+		if code == exit.Refused &&
+			(!strings.Contains(r.err.Error(), "namespace other, version 9.0.0") || len(a.Writes()) > 0) {
 			t.Errorf("%v, wrote %v", r.err, a.Writes())
 		}
 	}
@@ -49,15 +54,21 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 		"--image x/kubectl-mssql:0.3.0-rc.1":                    exit.OK,
 	} {
 		a := cluster(t, nil)
-		for name, volumes := range map[string]*v1alpha1.VolumesSpec{"plain": {}, "ledger": {Log: &v1alpha1.VolumeSpec{}}} {
-			i := &v1alpha1.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"}}
+		for name, volumes := range map[string]*v1alpha1.VolumesSpec{
+			"plain":  {},
+			"ledger": {Log: &v1alpha1.VolumeSpec{}},
+		} {
+			i := &v1alpha1.SQLServerInstance{
+				TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"},
+			}
 			i.Namespace = "shop"
 			i.Name = name
 			i.Spec.Storage.Volumes = volumes
 			a.Add(t, i)
 		}
 		r := call(t, a, strings.Fields(args)...)
-		if r.code != code || (code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0)) {
+		if r.code != code ||
+			(code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0)) {
 			t.Errorf("%s: exit code %d, %v", args, r.code, r.err)
 		}
 	}

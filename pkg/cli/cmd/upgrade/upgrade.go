@@ -79,7 +79,8 @@ change, 1 if something would, and 2 or more for an error.`,
 	}
 	fl := cmd.Flags()
 	flags.Add(fl)
-	fl.StringVar(&o.DryRun, "dry-run", "", "Print the difference and change nothing. client: compare locally; server: as the API server would apply it")
+	fl.StringVar(&o.DryRun, "dry-run", "",
+		"Print the difference and change nothing. client: compare locally; server: as the API server would apply it")
 	fl.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
 	fl.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
 	fl.BoolVar(&o.ForceConflicts, "force-conflicts", false, "Take over fields that another tool owns")
@@ -106,7 +107,8 @@ func (o *Options) Run(ctx context.Context) error {
 		}
 		return err
 	}
-	return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server", "--dry-run must be client or server, got %q", o.DryRun)
+	return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
+		"--dry-run must be client or server, got %q", o.DryRun)
 }
 
 func (o *Options) run(ctx context.Context) error {
@@ -119,7 +121,9 @@ func (o *Options) run(ctx context.Context) error {
 		return installation.Explain(err)
 	}
 	if present == nil {
-		return exit.Errorf(exit.NotFound, o.Factory.Program().Install()+"; if the operator is in another namespace, add -n", "no operator is installed in namespace %s", o.Namespace)
+		return exit.Errorf(exit.NotFound,
+			o.Factory.Program().Install()+"; if the operator is in another namespace, add -n",
+			"no operator is installed in namespace %s", o.Namespace)
 	}
 	if !o.ForceConflicts {
 		if err := installation.RefuseForeign(present); err != nil {
@@ -185,7 +189,8 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 	if kept && options.Image == image {
 		why := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
 		if manifests.Pinned(image) {
-			why = "image %s names one build: it is kept, and so is the operator's version; to upgrade the operator, use --image or make deploy\n"
+			why = "image %s names one build: it is kept, and so is the operator's version; to upgrade the operator, " +
+				"use --image or make deploy\n"
 		}
 		if !o.ImageGiven {
 			fmt.Fprintf(o.Streams.ErrOut, why, image)
@@ -195,7 +200,11 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 	return options, to, nil
 }
 
-func (o *Options) leftovers(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) (left []*unstructured.Unstructured, skipped []string, err error) {
+func (o *Options) leftovers(
+	ctx context.Context,
+	c client.Client,
+	objects []*unstructured.Unstructured,
+) (left []*unstructured.Unstructured, skipped []string, err error) {
 	if !o.Prune {
 		return nil, nil, nil
 	}
@@ -256,7 +265,14 @@ func (o *Options) paint(text string) string {
 
 // carryOut applies, waits, and then removes leftovers: the old controllers may still
 // need them while the new ones start.
-func (o *Options) carryOut(ctx context.Context, c client.Client, present *installation.Installation, next manifests.Options, to string, objects, left []*unstructured.Unstructured) error {
+func (o *Options) carryOut(
+	ctx context.Context,
+	c client.Client,
+	present *installation.Installation,
+	next manifests.Options,
+	to string,
+	objects, left []*unstructured.Unstructured,
+) error {
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	from := present.Version
@@ -264,12 +280,15 @@ func (o *Options) carryOut(ctx context.Context, c client.Client, present *instal
 		from = "an unknown version"
 	}
 	changed := 0
-	_, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{ForceConflicts: o.ForceConflicts, Report: func(a manifests.Applied) {
-		if a.Result != manifests.Unchanged {
-			changed++
-		}
-		fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
-	}})
+	_, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{
+		ForceConflicts: o.ForceConflicts,
+		Report: func(a manifests.Applied) {
+			if a.Result != manifests.Unchanged {
+				changed++
+			}
+			fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
+		},
+	})
 	if err != nil {
 		return installation.Explain(err)
 	}
@@ -291,7 +310,10 @@ func (o *Options) carryOut(ctx context.Context, c client.Client, present *instal
 		changed++
 		fmt.Fprint(o.Streams.Out, installation.Line(u, result))
 	}); err != nil {
-		return errors.Join(fmt.Errorf("the operator is upgraded, but some old objects could not be removed"), installation.Explain(err))
+		return errors.Join(
+			fmt.Errorf("the operator is upgraded, but some old objects could not be removed"),
+			installation.Explain(err),
+		)
 	}
 	if changed == 0 {
 		report.Done("unchanged: the operator in namespace %s already has version %s", o.Namespace, to)
@@ -304,7 +326,9 @@ func (o *Options) carryOut(ctx context.Context, c client.Client, present *instal
 	report.Done("operator in namespace %s upgraded: %s -> %s", o.Namespace, from, to)
 	if !o.Quiet {
 		p := o.Factory.Program()
-		fmt.Fprintf(o.Streams.ErrOut, "\nSQL Server was not restarted; pods keep the old instance manager until you restart them.\nNext\n  %s\n  %s\n", p.Elsewhere("check"), p.Elsewhere("restart", "NAME"))
+		fmt.Fprintf(o.Streams.ErrOut,
+			"\nSQL Server was not restarted; pods keep the old instance manager until you restart them.\n"+
+				"Next\n  %s\n  %s\n", p.Elsewhere("check"), p.Elsewhere("restart", "NAME"))
 	}
 	return nil
 }

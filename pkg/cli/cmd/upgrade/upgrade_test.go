@@ -114,7 +114,9 @@ func TestUpgrade_WithoutSettingsTheDeploymentTellsTheOptions(t *testing.T) {
 		c["args"] = []any{"controller", "run", "--log-level=debug", "--watch-namespaces=sales,crm"}
 		_ = unstructured.SetNestedSlice(u.Object, containers, "spec", "template", "spec", "containers")
 		_ = unstructured.SetNestedField(u.Object, int64(3), "spec", "replicas")
-		_ = unstructured.SetNestedMap(u.Object, map[string]any{"pool": "infra"}, "spec", "template", "spec", "nodeSelector")
+		_ = unstructured.SetNestedMap(
+			u.Object, map[string]any{"pool": "infra"}, "spec", "template", "spec", "nodeSelector",
+		)
 	}))
 }
 
@@ -129,7 +131,14 @@ func keepsOptions(t *testing.T, a *clitest.API) {
 		t.Fatal("no settings were kept")
 	}
 	text, _, _ := unstructured.NestedString(cm.Object, "data", "settings.yaml")
-	for _, want := range []string{"image: registry.example.com/mirror/kubectl-mssql:v" + version.Get().Version, "logLevel: debug", "replicas: 3", "pool: infra", "- crm", "- sales"} {
+	for _, want := range []string{
+		"image: registry.example.com/mirror/kubectl-mssql:v" + version.Get().Version,
+		"logLevel: debug",
+		"replicas: 3",
+		"pool: infra",
+		"- crm",
+		"- sales",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in the settings:\n%s", want, text)
 		}
@@ -165,7 +174,9 @@ func TestUpgrade_AFlagChangesOneOption(t *testing.T) {
 	if a.Get("networkpolicies", manifests.DefaultNamespace, manifests.Name) != nil {
 		t.Error("the network policy was left over")
 	}
-	text, _, _ := unstructured.NestedString(a.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data", "settings.yaml")
+	text, _, _ := unstructured.NestedString(
+		a.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data", "settings.yaml",
+	)
 	if !strings.Contains(text, "logLevel: debug") {
 		t.Errorf("an option of an earlier upgrade was forgotten:\n%s", text)
 	}
@@ -178,7 +189,9 @@ func TestUpgrade_DashboardsComeAndGoWithMonitoring(t *testing.T) {
 		if r := call(t, a, "--monitoring="+strconv.FormatBool(on)); r.err != nil {
 			t.Fatal(r.err)
 		}
-		if there := a.Get("configmaps", manifests.DefaultNamespace, "kubectl-mssql-dashboard-server") != nil; there != on {
+		if there := a.Get(
+			"configmaps", manifests.DefaultNamespace, "kubectl-mssql-dashboard-server",
+		) != nil; there != on {
 			t.Errorf("with --monitoring=%t, the dashboard exists: %t", on, there)
 		}
 	}
@@ -192,7 +205,10 @@ func TestUpgrade_DryRunsPrintTheDifferenceAndWriteNothing(t *testing.T) {
 		if r.code != 1 || !exit.IsSilent(r.err) {
 			t.Errorf("%s: exit code %d, %v", mode, r.code, r.err)
 		}
-		for _, want := range []string{"+++ ConfigMap mssql-system/kubectl-mssql-install", "+  version: " + version.Get().Version} {
+		for _, want := range []string{
+			"+++ ConfigMap mssql-system/kubectl-mssql-install",
+			"+  version: " + version.Get().Version,
+		} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%s: %q is not in\n%s", mode, want, r.out)
 			}
@@ -236,20 +252,47 @@ func TestUpgrade_Refusals(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"nothing is installed there": {change: nil, args: []string{"-n", "elsewhere"}, code: exit.NotFound, want: "no operator is installed"},
-		"an unknown dry run":         {change: nil, args: []string{"--dry-run=maybe"}, code: exit.Usage, want: "--dry-run must be"},
-		"it would be a step back":    {change: image("9.0.0"), args: nil, code: exit.Refused, want: "cannot downgrade"},
-		"Helm manages it": {change: deployment(func(u *unstructured.Unstructured) {
-			l := u.GetLabels()
-			l["app.kubernetes.io/managed-by"] = "Helm"
-			u.SetLabels(l)
-		}), args: nil, code: exit.Refused, want: "Helm"},
-		"stored objects would be lost": {change: func(u *unstructured.Unstructured) {
-			if u.GetKind() == "CustomResourceDefinition" {
-				_ = unstructured.SetNestedStringSlice(u.Object, []string{"v1alpha0", "v1alpha1"}, "status", "storedVersions")
-			}
-		}, args: nil, code: exit.Refused, want: "stored as v1alpha0"},
-		"a log level that is none": {change: nil, args: []string{"--log-level", "loud"}, code: exit.Usage, want: "log level"},
+		"nothing is installed there": {
+			change: nil,
+			args:   []string{"-n", "elsewhere"},
+			code:   exit.NotFound,
+			want:   "no operator is installed",
+		},
+		"an unknown dry run": {
+			change: nil,
+			args:   []string{"--dry-run=maybe"},
+			code:   exit.Usage,
+			want:   "--dry-run must be",
+		},
+		"it would be a step back": {change: image("9.0.0"), args: nil, code: exit.Refused, want: "cannot downgrade"},
+		"Helm manages it": {
+			change: deployment(func(u *unstructured.Unstructured) {
+				l := u.GetLabels()
+				l["app.kubernetes.io/managed-by"] = "Helm"
+				u.SetLabels(l)
+			}),
+			args: nil,
+			code: exit.Refused,
+			want: "Helm",
+		},
+		"stored objects would be lost": {
+			change: func(u *unstructured.Unstructured) {
+				if u.GetKind() == "CustomResourceDefinition" {
+					_ = unstructured.SetNestedStringSlice(
+						u.Object, []string{"v1alpha0", "v1alpha1"}, "status", "storedVersions",
+					)
+				}
+			},
+			args: nil,
+			code: exit.Refused,
+			want: "stored as v1alpha0",
+		},
+		"a log level that is none": {
+			change: nil,
+			args:   []string{"--log-level", "loud"},
+			code:   exit.Usage,
+			want:   "log level",
+		},
 	} {
 		a := cluster(t, tc.change)
 		r := call(t, a, tc.args...)
@@ -267,7 +310,12 @@ func TestUpgrade_RemovesLeftoversOnlyAfterTheNewControllersAreUp(t *testing.T) {
 	a := cluster(t, nil)
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		if u.GetKind() == "Deployment" {
-			u.Object["status"] = map[string]any{"observedGeneration": u.GetGeneration(), "replicas": int64(2), "updatedReplicas": int64(1), "availableReplicas": int64(1)}
+			u.Object["status"] = map[string]any{
+				"observedGeneration": u.GetGeneration(),
+				"replicas":           int64(2),
+				"updatedReplicas":    int64(1),
+				"availableReplicas":  int64(1),
+			}
 		}
 	})
 	r := call(t, a, "--watch-namespaces", "sales", "--timeout", "1s")
@@ -287,7 +335,8 @@ func TestUpgrade_RemovesLeftoversOnlyAfterTheNewControllersAreUp(t *testing.T) {
 func TestUpgrade_VersionsInBetweenCanBeLeftOut(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, nil)
-	if r := call(t, a, "--image", "x/kubectl-mssql:0.9.0"); r.err != nil || !strings.Contains(r.errOut, "0.1.0 -> 0.9.0") {
+	if r := call(t, a, "--image", "x/kubectl-mssql:0.9.0"); r.err != nil ||
+		!strings.Contains(r.errOut, "0.1.0 -> 0.9.0") {
 		t.Errorf("%v\n%s", r.err, r.errOut)
 	}
 }
@@ -350,9 +399,21 @@ func FuzzUnified_TellsBothTexts(f *testing.F) {
 
 func TestOverlay_KeepsDefaultsInsideNamedLists(t *testing.T) {
 	t.Parallel()
-	live := map[string]any{"replicas": int64(2), "containers": []any{map[string]any{"name": "c", "image": "old", "defaulted": true}}, "args": []any{"a", "b"}}
-	next := map[string]any{"replicas": float64(2), "containers": []any{map[string]any{"name": "c", "image": "new"}}, "args": []any{"a"}}
-	want := map[string]any{"replicas": int64(2), "containers": []any{map[string]any{"name": "c", "image": "new", "defaulted": true}}, "args": []any{"a"}}
+	live := map[string]any{
+		"replicas":   int64(2),
+		"containers": []any{map[string]any{"name": "c", "image": "old", "defaulted": true}},
+		"args":       []any{"a", "b"},
+	}
+	next := map[string]any{
+		"replicas":   float64(2),
+		"containers": []any{map[string]any{"name": "c", "image": "new"}},
+		"args":       []any{"a"},
+	}
+	want := map[string]any{
+		"replicas":   int64(2),
+		"containers": []any{map[string]any{"name": "c", "image": "new", "defaulted": true}},
+		"args":       []any{"a"},
+	}
 	if diff := cmp.Diff(want, overlay(live, next)); diff != "" {
 		t.Error(diff)
 	}

@@ -132,7 +132,8 @@ func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnl
 	}
 	for _, op := range doc.Operators {
 		if op.Skew != "" {
-			fmt.Fprintf(s.ErrOut, "%s %s\n", iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), op.Skew)
+			fmt.Fprintf(s.ErrOut, "%s %s\n",
+				iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), op.Skew)
 		}
 	}
 	return nil
@@ -160,14 +161,16 @@ func screen(doc *check.Versions) string {
 		b.WriteString(line + "\n")
 	}
 	for _, d := range doc.Definitions {
-		fmt.Fprintf(&b, "crd         %s  served %s, stored %s\n", d.Name, strings.Join(d.Served, ", "), strings.Join(d.StoredVersions, ", "))
+		fmt.Fprintf(&b, "crd         %s  served %s, stored %s\n",
+			d.Name, strings.Join(d.Served, ", "), strings.Join(d.StoredVersions, ", "))
 	}
 	for _, s := range doc.Servers {
 		build := s.SQLServer
 		if build == "" {
 			build = "?"
 		}
-		fmt.Fprintf(&b, "server      %s/%s  SQL Server %s  managers %s\n", s.Namespace, s.Name, build, managers(s.Managers))
+		fmt.Fprintf(&b, "server      %s/%s  SQL Server %s  managers %s\n",
+			s.Namespace, s.Name, build, managers(s.Managers))
 	}
 	return b.String()
 }

@@ -40,14 +40,20 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 	gone := a.Kubeconfig(t, t.TempDir(), "default")
 	forbidden := clitest.Start(t)
 	forbidden.Forbid("*", "*")
-	for name, path := range map[string]string{"no kubeconfig": none, "no rights": forbidden.Kubeconfig(t, t.TempDir(), "default")} {
+	for name, path := range map[string]string{
+		"no kubeconfig": none,
+		"no rights":     forbidden.Kubeconfig(t, t.TempDir(), "default"),
+	} {
 		out, errOut := call(t, path)
 		if !strings.Contains(out, "plugin      "+version.Get().Version) || !strings.Contains(errOut, "unavailable ") {
 			t.Errorf("%s: %s%s", name, out, errOut)
 		}
 		var doc check.Versions
 		out, _ = call(t, path, "-o", "json")
-		if err := json.Unmarshal([]byte(out), &doc); err != nil || len(doc.Errors) == 0 || doc.Operators == nil || doc.Servers == nil {
+		if err := json.Unmarshal([]byte(out), &doc); err != nil ||
+			len(doc.Errors) == 0 ||
+			doc.Operators == nil ||
+			doc.Servers == nil {
 			t.Errorf("%s: %v\n%s", name, err, out)
 		}
 	}
@@ -84,9 +90,18 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 	for i, tag := range []string{"0.1.0", "0.2.0"} {
 		a.Add(t, &corev1.Pod{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: []string{"sales-0", "sales-1"}[i],
-				Labels: map[string]string{v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}},
-			Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName, Image: "x/kubectl-mssql:" + tag}}},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "prod",
+				Name:      []string{"sales-0", "sales-1"}[i],
+				Labels: map[string]string{
+					v1alpha1.LabelInstance:  "sales",
+					v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+					v1alpha1.LabelName:      v1alpha1.AppName,
+				},
+			},
+			Spec: corev1.PodSpec{
+				InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName, Image: "x/kubectl-mssql:" + tag}},
+			},
 			Status: corev1.PodStatus{Phase: corev1.PodRunning},
 		})
 	}

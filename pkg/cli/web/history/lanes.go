@@ -16,8 +16,8 @@ const (
 	labelsHeight = 42
 )
 
-// lanes is the time line: a row for each replica, and a bar for each term as the primary. All terms have the same width,
-// because a rollout causes changes within minutes, between terms of months.
+// lanes is the time line: a row for each replica, and a bar for each term as the primary. All terms have the same
+// width, because a rollout causes changes within minutes, between terms of months.
 type lanes struct {
 	Replicas []string
 	Terms    []term
@@ -82,7 +82,8 @@ func (l *lanes) place(i int) {
 	if !slices.Contains(l.Replicas, t.replica) {
 		l.Replicas = append(l.Replicas, t.replica)
 	}
-	t.X, t.Middle, t.Width = chart.Percent(float64(i)*width), chart.Percent((float64(i)+0.5)*width), chart.Percent(width)
+	t.X, t.Middle, t.Width = chart.Percent(float64(i)*width), chart.Percent((float64(i)+0.5)*width),
+		chart.Percent(width)
 	t.Y = slices.Index(l.Replicas, t.replica)*laneHeight + laneHeight/2
 	t.FromY = l.Terms[max(i-1, 0)].Y
 }

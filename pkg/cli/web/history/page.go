@@ -1,5 +1,5 @@
-// Package history is the dashboard's page History: which replica was the primary when, the steps of each role change, the
-// outages, and the events.
+// Package history is the dashboard's page History: which replica was the primary when, the steps of each role change,
+// the outages, and the events.
 package history
 
 import (
@@ -23,15 +23,22 @@ var Style string
 //go:embed page.js
 var script string
 
-// eventsAge is after how long the events are read again although the resource has not changed. Each reading lists those of
-// the whole namespace.
+// eventsAge is after how long the events are read again although the resource has not changed. Each reading lists those
+// of the whole namespace.
 const eventsAge = 15 * time.Second
 
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
-	return web.Page{Slug: "history", Title: "History", Every: 2 * time.Second, Style: Style, Script: script, Open: func(_ context.Context, t web.Target) web.Look {
-		return (&reader{collector: t.Collector(c), target: t}).look
-	}}
+	return web.Page{
+		Slug:   "history",
+		Title:  "History",
+		Every:  2 * time.Second,
+		Style:  Style,
+		Script: script,
+		Open: func(_ context.Context, t web.Target) web.Look {
+			return (&reader{collector: t.Collector(c), target: t}).look
+		},
+	}
 }
 
 // reader keeps the events from one look to the next.

@@ -69,8 +69,11 @@ type event struct {
 // View renders the page, with times in the zone of now.
 func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 	d := data{
-		Instance: f.Group == nil, Zone: humanize.Zone(now), Older: max(0, len(f.Events)-mostEvents),
-		NoEvents: whyNoEvents(f.EventsErr, t.Namespace), EventsCommand: t.Self.Command("events", t.Name),
+		Instance:      f.Group == nil,
+		Zone:          humanize.Zone(now),
+		Older:         max(0, len(f.Events)-mostEvents),
+		NoEvents:      whyNoEvents(f.EventsErr, t.Namespace),
+		EventsCommand: t.Self.Command("events", t.Name),
 	}
 	for _, e := range slices.Backward(f.Events[d.Older:]) {
 		d.Events = append(d.Events, event{Event: e, When: humanize.Stamp(e.Time, now.Location())})
@@ -82,7 +85,12 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 		}
 		for _, o := range h.Outages {
 			length := *cmp.Or(o.Ended, &now)
-			d.Outages = append(d.Outages, outage{When: humanize.Stamp(o.Started, now.Location()), Length: humanize.Age(length.Sub(o.Started)), Cause: o.Cause, Ongoing: o.Ended == nil})
+			d.Outages = append(d.Outages, outage{
+				When:    humanize.Stamp(o.Started, now.Location()),
+				Length:  humanize.Age(length.Sub(o.Started)),
+				Cause:   o.Cause,
+				Ongoing: o.Ended == nil,
+			})
 		}
 		d.Lanes = newLanes(f.Group.ReplicaNames(), d.Changes, h.Primary, now)
 	}
@@ -91,7 +99,13 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 }
 
 func newChange(c rolechanges.Change, zone *time.Location) change {
-	x := change{Change: c, When: "unknown time", Title: cmp.Or(status.Kind(c.Kind), "role change"), Level: "ok", Phases: phases(c)}
+	x := change{
+		Change: c,
+		When:   "unknown time",
+		Title:  cmp.Or(status.Kind(c.Kind), "role change"),
+		Level:  "ok",
+		Phases: phases(c),
+	}
 	x.Title = strings.ToUpper(x.Title[:1]) + x.Title[1:]
 	at := cmp.Or(c.Started, c.Completed, &time.Time{})
 	x.ID = fmt.Sprintf("change-%d-%d", c.Epoch, max(at.Unix(), 0))
@@ -125,8 +139,11 @@ func phases(c rolechanges.Change) (all []phase) {
 		const thinnest = 0.015
 		width := max((until-s.AfterSeconds)/max(end, 1), thinnest)
 		p := phase{
-			What: s.What, After: "+" + humanize.Seconds(int64(s.AfterSeconds)), Took: "?",
-			X: chart.Percent(min(s.AfterSeconds/max(end, 1), 1-width)), Width: chart.Percent(width),
+			What:  s.What,
+			After: "+" + humanize.Seconds(int64(s.AfterSeconds)),
+			Took:  "?",
+			X:     chart.Percent(min(s.AfterSeconds/max(end, 1), 1-width)),
+			Width: chart.Percent(width),
 		}
 		if took := int64(until - s.AfterSeconds); known && took == 0 {
 			p.Took = "<1s" // the status has whole seconds

@@ -28,14 +28,25 @@ func TestRate_FollowsTheReadingsAndBreaksAtAReset(t *testing.T) {
 		readAt, value, starts int
 		want                  string
 	}{
-		{readAt: 1000, value: 500, starts: 1, want: "measuring"}, {readAt: 1000, value: 500, starts: 1, want: "measuring"}, {readAt: 1030, value: 800, starts: 1, want: "10"}, {readAt: 1030, value: 800, starts: 1, want: "10"},
-		{readAt: 1060, value: 90, starts: 1, want: "measuring"}, {readAt: 1090, value: 150, starts: 1, want: "2"}, // a new container
-		{readAt: 1120, value: 9000, starts: 2, want: "measuring"}, {readAt: 1150, value: 9000, starts: 2, want: "0"}, // a restart after which the counter has passed its old value
+		{readAt: 1000, value: 500, starts: 1, want: "measuring"},
+		{readAt: 1000, value: 500, starts: 1, want: "measuring"},
+		{readAt: 1030, value: 800, starts: 1, want: "10"},
+		{readAt: 1030, value: 800, starts: 1, want: "10"},
+		// a new container
+		{readAt: 1060, value: 90, starts: 1, want: "measuring"},
+		{readAt: 1090, value: 150, starts: 1, want: "2"},
+		// a restart after which the counter has passed its old value
+		{readAt: 1120, value: 9000, starts: 2, want: "measuring"},
+		{readAt: 1150, value: 9000, starts: 2, want: "0"},
 		{readAt: 2000, value: 9900, starts: 2, want: "measuring"},
 	} {
 		now := start.Add(time.Duration(i) * every)
-		scrapes := map[string]scrape{"demo-0": scraped(t, "%s %d\n%s %d\n%s %d\n", readAt, c.readAt, batchRequests, c.value, starts, c.starts)}
-		if got := newData(r.add(now, scrapes), []string{"demo-0"}, scrapes, nil, now).Plots[0].Lines[0].Now; got != c.want {
+		scrapes := map[string]scrape{
+			"demo-0": scraped(t, "%s %d\n%s %d\n%s %d\n", readAt, c.readAt, batchRequests, c.value, starts, c.starts),
+		}
+		if got := newData(
+			r.add(now, scrapes), []string{"demo-0"}, scrapes, nil, now,
+		).Plots[0].Lines[0].Now; got != c.want {
 			t.Errorf("scrape %d: %s, want %s", i, got, c.want)
 		}
 	}
@@ -94,7 +105,12 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 		return all
 	}
 	s := scraped(t, ofPrimary)
-	for title, want := range map[string]string{"Lag": "– 40s unknown", "Connections": "unknown unknown unknown", "Log volume in use": "75% unknown unknown", "Tempdb volume in use": ""} {
+	for title, want := range map[string]string{
+		"Lag":                  "– 40s unknown",
+		"Connections":          "unknown unknown unknown",
+		"Log volume in use":    "75% unknown unknown",
+		"Tempdb volume in use": "",
+	} {
 		if got := strings.Join(values(map[string]scrape{"demo-0": s}, title), " "); got != want {
 			t.Errorf("%s: %q, want %q", title, got, want)
 		}
@@ -106,11 +122,15 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(ofPrimary))
-	f.Add([]byte("mssql_batch_requests NaN\nmssql_log_used_bytes 1e308\nmssql_log_used_bytes 1e308\nmssql_connections{db="))
+	f.Add([]byte(
+		"mssql_batch_requests NaN\nmssql_log_used_bytes 1e308\nmssql_log_used_bytes 1e308\nmssql_connections{db=",
+	))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		if s, err := parse(text); err == nil {
 			scrapes := map[string]scrape{"demo-0": s}
-			if _, err := page.Render(newData(new(recording).add(start, scrapes), []string{"demo-0", "demo-1"}, scrapes, nil, start)); err != nil {
+			if _, err := page.Render(newData(
+				new(recording).add(start, scrapes), []string{"demo-0", "demo-1"}, scrapes, nil, start,
+			)); err != nil {
 				t.Error(err)
 			}
 		}

@@ -1,4 +1,5 @@
-// Package load is the dashboard's page Server: small plots of what the instance managers measure, since the page was opened.
+// Package load is the dashboard's page Server: small plots of what the instance managers measure, since
+// the page was opened.
 package load
 
 import (
@@ -24,36 +25,47 @@ var style string
 // every is the pause between two scrapes. Instance managers measure queues every 15 seconds, and the rest every 30.
 const every = 10 * time.Second
 
-// mostRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page does not
-// empty the plots.
+// mostRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page
+// does not empty the plots.
 const mostRecordings = 16
 
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
 	recordings := lru.New(mostRecordings)
-	return web.Page{Slug: "server", Title: "Server", Every: every, Style: style, Open: func(_ context.Context, t web.Target) web.Look {
-		kept, _ := recordings.Get(t)
-		r, ok := kept.(*recording)
-		if !ok {
-			r = &recording{}
-			recordings.Add(t, r)
-		}
-		return func(ctx context.Context) (web.View, error) {
-			server, err := backups.Read(ctx, t.Collector(c), t.Name)
-			if err != nil {
-				return web.View{}, err
+	return web.Page{
+		Slug:  "server",
+		Title: "Server",
+		Every: every,
+		Style: style,
+		Open: func(_ context.Context, t web.Target) web.Look {
+			kept, _ := recordings.Get(t)
+			r, ok := kept.(*recording)
+			if !ok {
+				r = &recording{}
+				recordings.Add(t, r)
 			}
-			pods := slices.Sorted(slices.Values(server.Pods))
-			scrapes, unseen := scrapeAll(ctx, c.Managers, t.Namespace, pods)
-			now := c.Source.Clock().Now()
-			body, err := page.Render(newData(r.add(now, scrapes), pods, scrapes, unseen, now))
-			return web.View{Body: body}, err
-		}
-	}}
+			return func(ctx context.Context) (web.View, error) {
+				server, err := backups.Read(ctx, t.Collector(c), t.Name)
+				if err != nil {
+					return web.View{}, err
+				}
+				pods := slices.Sorted(slices.Values(server.Pods))
+				scrapes, unseen := scrapeAll(ctx, c.Managers, t.Namespace, pods)
+				now := c.Source.Clock().Now()
+				body, err := page.Render(newData(r.add(now, scrapes), pods, scrapes, unseen, now))
+				return web.View{Body: body}, err
+			}
+		},
+	}
 }
 
 // scrapeAll asks the instance managers in parallel. unseen says what is missing, and why.
-func scrapeAll(ctx context.Context, managers *cluster.Managers, namespace string, pods []string) (scrapes map[string]scrape, unseen []string) {
+func scrapeAll(
+	ctx context.Context,
+	managers *cluster.Managers,
+	namespace string,
+	pods []string,
+) (scrapes map[string]scrape, unseen []string) {
 	got := make([]scrape, len(pods))
 	errs := make([]error, len(pods))
 	var wg sync.WaitGroup

@@ -56,7 +56,9 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 	if primary := primaryOf(scrapes); primary != "" {
 		p.addCopies(primary, scrapes[primary])
 	}
-	r.points = slices.DeleteFunc(r.points, func(old point) bool { return now.Sub(old.at) > span || now.Sub(old.at) < minPause })
+	r.points = slices.DeleteFunc(r.points, func(old point) bool {
+		return now.Sub(old.at) > span || now.Sub(old.at) < minPause
+	})
 	r.points = append(r.points, p)
 	r.counters = counters
 	return slices.Clone(r.points)
@@ -74,8 +76,8 @@ func primaryOf(scrapes map[string]scrape) (primary string) {
 	return primary
 }
 
-// next computes the rate from the instance manager's own times, because several scrapes see the same reading. After a restart
-// of SQL Server, which resets its counters, the rate is unknown until the second reading.
+// next computes the rate from the instance manager's own times, because several scrapes see the same reading. After a
+// restart of SQL Server, which resets its counters, the rate is unknown until the second reading.
 func (c counter) next(s scrape) counter {
 	n := counter{readAt: s[readAt].sum(), value: s[batchRequests].sum(), starts: s[starts].sum()}
 	switch elapsed := n.readAt - c.readAt; {
@@ -112,7 +114,11 @@ func (p point) addCopies(primary string, s scrape) {
 	}
 	delete(databases, primary)
 	for target, count := range databases {
-		for metric, combine := range map[string]func(series) float64{lag: series.highest, sendQueue: series.sum, redoQueue: series.sum} {
+		for metric, combine := range map[string]func(series) float64{
+			lag:       series.highest,
+			sendQueue: series.sum,
+			redoQueue: series.sum,
+		} {
 			if all := s[metric].with("target", target); len(all) >= count {
 				p.values[key{metric: metric, replica: target}] = combine(all)
 			}

@@ -31,7 +31,8 @@ const (
 )
 
 var used = []string{
-	role, phase, starts, readAt, batchRequests, connections, logUsed, logSize, logWait, synchronized, lag, sendQueue, redoQueue, volumeSize, volumeFree,
+	role, phase, starts, readAt, batchRequests, connections, logUsed, logSize, logWait, synchronized, lag, sendQueue,
+	redoQueue, volumeSize, volumeFree,
 }
 
 // scrape has the series of one instance manager by the name of their metric.

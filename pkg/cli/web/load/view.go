@@ -34,7 +34,8 @@ const (
 type kind struct {
 	title, metric, volume string
 	format                func(float64) string
-	// least is the lowest top of the scale, so that noise does not look like a peak. The top is least times a power of two.
+	// least is the lowest top of the scale, so that noise does not look like a peak. The top is least
+	// times a power of two.
 	least float64
 	// secondaries is true if the primary has no such value.
 	secondaries bool
@@ -52,7 +53,14 @@ func seconds(v float64) string { return humanize.Seconds(int64(v)) }
 func percent(v float64) string { return fmt.Sprintf("%.0f%%", v) }
 
 var kinds = []kind{
-	{title: "Batch requests per second", metric: batchRequests, volume: "", format: number, least: 10, secondaries: false},
+	{
+		title:       "Batch requests per second",
+		metric:      batchRequests,
+		volume:      "",
+		format:      number,
+		least:       10,
+		secondaries: false,
+	},
 	{title: "Connections", metric: connections, volume: "", format: number, least: 10, secondaries: false},
 	{title: "Transaction log in use", metric: logUsed, volume: "", format: size, least: 1 << 20, secondaries: false},
 	{title: "Lag", metric: lag, volume: "", format: seconds, least: 15, secondaries: true},
@@ -60,8 +68,22 @@ var kinds = []kind{
 	{title: "Redo queue", metric: redoQueue, volume: "", format: size, least: 1 << 20, secondaries: true},
 	{title: "Data volume in use", metric: volumeSize, volume: "data", format: percent, least: 100, secondaries: false},
 	{title: "Log volume in use", metric: volumeSize, volume: "log", format: percent, least: 100, secondaries: false},
-	{title: "Tempdb volume in use", metric: volumeSize, volume: "tempdb", format: percent, least: 100, secondaries: false},
-	{title: "Backup volume in use", metric: volumeSize, volume: "backup", format: percent, least: 100, secondaries: false},
+	{
+		title:       "Tempdb volume in use",
+		metric:      volumeSize,
+		volume:      "tempdb",
+		format:      percent,
+		least:       100,
+		secondaries: false,
+	},
+	{
+		title:       "Backup volume in use",
+		metric:      volumeSize,
+		volume:      "backup",
+		format:      percent,
+		least:       100,
+		secondaries: false,
+	},
 }
 
 type data struct {
@@ -194,7 +216,12 @@ func largestLogs(s scrape) (all []transactionLog) {
 		for _, w := range s[logWait].with("database", name) {
 			waits = append(waits, w.label("reason"))
 		}
-		all = append(all, transactionLog{Database: name, Wait: strings.Join(waits, ", "), Used: int64(use.value), Size: int64(s[logSize].with("database", name).sum())})
+		all = append(all, transactionLog{
+			Database: name,
+			Wait:     strings.Join(waits, ", "),
+			Used:     int64(use.value),
+			Size:     int64(s[logSize].with("database", name).sum()),
+		})
 	}
 	return all
 }

@@ -69,7 +69,11 @@ type volume struct {
 
 func newVolumes(list []status.Volume) (all []volume) {
 	for _, v := range list {
-		x := volume{fullness: fullness{Label: v.Name, Percent: v.UsedPercent}, Replica: v.Replica, Detail: "of " + humanize.Size(v.SizeBytes)}
+		x := volume{
+			fullness: fullness{Label: v.Name, Percent: v.UsedPercent},
+			Replica:  v.Replica,
+			Detail:   "of " + humanize.Size(v.SizeBytes),
+		}
 		if v.FullInSeconds != nil && v.UsedPercent < 100 {
 			x.Detail += " · full in ~" + humanize.Seconds(max(int64(*v.FullInSeconds), 1))
 		}
@@ -131,13 +135,18 @@ type fact struct{ Label, Text string }
 func groupFacts(d *status.Document, now time.Time) []fact {
 	all := []fact{{Label: "Availability group", Text: d.Group}}
 	if d.PrimarySince != nil {
-		all = append(all, fact{Label: "Primary", Text: fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy)})
+		all = append(all, fact{
+			Label: "Primary",
+			Text:  fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy),
+		})
 	}
 	all = append(all, fact{Label: "Health", Text: d.HealthText(now, true)})
 	for _, s := range d.SharedNodes {
 		all = append(all, fact{Label: "Nodes", Text: s.Message})
 	}
-	return withText(all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion))
+	return withText(
+		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
+	)
 }
 
 func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
@@ -145,7 +154,9 @@ func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
 	if d.Since != nil {
 		all = append(all, fact{Label: "Pod", Text: d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
 	}
-	return withText(all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion))
+	return withText(
+		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
+	)
 }
 
 func withText(lists ...[]fact) []fact {
@@ -157,7 +168,10 @@ func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, impo
 		all = append(all, fact{Label: "Drain", Text: drain.Message})
 	}
 	if restore != nil && restore.Archive != "" && restore.CompletedAt == nil {
-		all = append(all, fact{Label: "Restore", Text: "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore)})
+		all = append(all, fact{
+			Label: "Restore",
+			Text:  "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore),
+		})
 	}
 	for _, x := range imports {
 		all = append(all, fact{Label: "Import", Text: x.Database + ": " + x.Text()})

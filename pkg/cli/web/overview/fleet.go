@@ -37,17 +37,23 @@ var (
 
 // Fleet is the page of all groups and instances, worst first.
 func Fleet(c *status.Collector) web.Page {
-	return web.Page{Title: "Fleet", Every: 2 * time.Second, Style: fleetStyle, Script: fleetScript, Open: func(ctx context.Context, t web.Target) web.Look {
-		config, err := c.Source.RESTConfig()
-		var w watcher
-		if err == nil {
-			w, err = newWatcher(config, c.Client)
-		}
-		if err != nil {
-			return func(context.Context) (web.View, error) { return web.View{}, err }
-		}
-		return openFleet(ctx, c, w, t).look
-	}}
+	return web.Page{
+		Title:  "Fleet",
+		Every:  2 * time.Second,
+		Style:  fleetStyle,
+		Script: fleetScript,
+		Open: func(ctx context.Context, t web.Target) web.Look {
+			config, err := c.Source.RESTConfig()
+			var w watcher
+			if err == nil {
+				w, err = newWatcher(config, c.Client)
+			}
+			if err != nil {
+				return func(context.Context) (web.View, error) { return web.View{}, err }
+			}
+			return openFleet(ctx, c, w, t).look
+		},
+	}
 }
 
 // fleet is the state of an open Fleet page.
@@ -102,7 +108,8 @@ func (f *fleet) look(ctx context.Context) (web.View, error) {
 		return web.View{}, err
 	}
 	data := tally(rows)
-	data.Sampled, data.Zone, data.Create = sampledWithin(samples, now), humanize.Zone(now), f.target.Self.Command("create ag", "--help")
+	data.Sampled, data.Zone, data.Create = sampledWithin(samples, now), humanize.Zone(now),
+		f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
 	return web.View{Body: body, Summary: data.summary(), Unseen: f.unseen(doc.Errors, samples)}, err
 }
@@ -185,7 +192,8 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 		all = append(all, e.Message)
 	}
 	if m := f.mirrors.groups; m.unwatched != nil && m.current != nil {
-		all = append(all, "changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.unwatched))
+		all = append(all,
+			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.unwatched))
 	}
 	refused := map[string]bool{}
 	silent := map[string]bool{}
@@ -197,7 +205,8 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 		}
 	}
 	if len(refused) > 0 {
-		all = append(all, fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, some(refused)))
+		all = append(all,
+			fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, some(refused)))
 	}
 	if len(silent) > 0 {
 		all = append(all, "lag and restorable times: no report from "+some(silent))

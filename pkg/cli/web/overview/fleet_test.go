@@ -31,11 +31,15 @@ func TestFleet_PutsTheWorstFirst(t *testing.T) {
 		w.lag = 7
 		w.change(3, blocked)
 		w.change(2, func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionBackupsHealthy, Status: "False"})
+			g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
+				Type:   v1alpha1.ConditionBackupsHealthy,
+				Status: "False",
+			})
 		})
 		expect(t, read(t, fleetOf(t, w)), "1 failing 1 degraded or changing 2 healthy 1 with failing backups",
 			"Restorable until prod/ g003 Failover blocked no quorum none 3/3 2 ? 20% data ? prod/ g002 Healthy",
-			"backups failing prod/ g000 Healthy g000-0 3/3 2 14s 20% data "+time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local).Format(time.RFC3339)+" prod/ g001")
+			"backups failing prod/ g000 Healthy g000-0 3/3 2 14s 20% data "+
+				time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local).Format(time.RFC3339)+" prod/ g001")
 	})
 }
 
@@ -80,7 +84,8 @@ func TestFleet_WorksWithFewRights(t *testing.T) {
 		read(t, look)
 		w.change(1, blocked)
 		time.Sleep(2 * time.Second)
-		expect(t, read(t, look), "1 failing", "groups cannot be watched", "not allowed to get pods/proxy or create pods/portforward in namespace prod")
+		expect(t, read(t, look), "1 failing", "groups cannot be watched",
+			"not allowed to get pods/proxy or create pods/portforward in namespace prod")
 		if watches, reports := w.count("watch"), w.count("reports"); watches != 1 || reports != sampledAtOnce {
 			t.Errorf("%d watches and %d requests for reports", watches, reports)
 		}
@@ -106,7 +111,9 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 	t.Parallel()
 	for want, spec := range map[string]*v1alpha1.BackupSpec{
-		"not set up": nil, "external backups": {Mode: v1alpha1.BackupExternal}, "no backups": {Mode: v1alpha1.BackupDiscardLog},
+		"not set up":       nil,
+		"external backups": {Mode: v1alpha1.BackupExternal},
+		"no backups":       {Mode: v1alpha1.BackupDiscardLog},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(1)
@@ -121,7 +128,10 @@ func TestFleet_NamesTheProblemsOfAHealthyGroup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1)
 		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "old", Reason: v1alpha1.ReasonDatabaseOffline}}
+			g.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{
+				Name:   "old",
+				Reason: v1alpha1.ReasonDatabaseOffline,
+			}}
 		})
 		expect(t, read(t, fleetOf(t, w)), v1alpha1.ReasonDatabaseOffline)
 	})

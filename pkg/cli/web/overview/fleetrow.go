@@ -50,10 +50,16 @@ func (f fullness) Tone() string {
 }
 
 func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
-	r := fleetRow{source: source{pod: client.ObjectKey{Namespace: item.Namespace}, object: object}, cells: cells{
-		ListRow: item, Key: item.Namespace + "/" + item.Name, Path: web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
-		Word: status.PhaseWord(item.Phase), Safe: "–",
-	}}
+	r := fleetRow{
+		source: source{pod: client.ObjectKey{Namespace: item.Namespace}, object: object},
+		cells: cells{
+			ListRow: item,
+			Key:     item.Namespace + "/" + item.Name,
+			Path:    web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
+			Word:    status.PhaseWord(item.Phase),
+			Safe:    "–",
+		},
+	}
 	r.Level = item.Shown()
 	if item.Level != status.LevelOK {
 		r.source.head = time.Minute

@@ -34,7 +34,10 @@ type gridRow struct {
 type gridCell struct{ Tone, State, Detail string }
 
 func newGrid(d *status.Document, t web.Target) *grid {
-	g := &grid{Summary: fmt.Sprintf("%d of %d synchronized", d.DatabasesInStep, d.DatabasesTotal), All: t.Self.Command("status", d.Name, "-v")}
+	g := &grid{
+		Summary: fmt.Sprintf("%d of %d synchronized", d.DatabasesInStep, d.DatabasesTotal),
+		All:     t.Self.Command("status", d.Name, "-v"),
+	}
 	switch {
 	case d.DatabasesTotal == 0:
 		g.Summary = "none in the group"
@@ -89,7 +92,11 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 		label string
 		value *int64
 		print func(int64) string
-	}{{label: "send ", value: db.SendQueue, print: humanize.Size}, {label: "redo ", value: db.RedoQueue, print: humanize.Size}, {label: "lag ", value: db.Lag, print: humanize.Seconds}} {
+	}{
+		{label: "send ", value: db.SendQueue, print: humanize.Size},
+		{label: "redo ", value: db.RedoQueue, print: humanize.Size},
+		{label: "lag ", value: db.Lag, print: humanize.Seconds},
+	} {
 		if x.value != nil && *x.value > 0 {
 			parts = append(parts, x.label+x.print(*x.value))
 		}

@@ -29,29 +29,37 @@ var (
 	//go:embed topology.html
 	topologyText string
 
-	groupPage = web.MustParse(groupText+topologyText, template.FuncMap{"fit": func(n int, text string) string { return humanize.CutMiddle(text, n) }, "lossTone": lossTone})
+	groupPage = web.MustParse(groupText+topologyText, template.FuncMap{
+		"fit":      func(n int, text string) string { return humanize.CutMiddle(text, n) },
+		"lossTone": lossTone,
+	})
 )
 
 // Group is the first page of a group or an instance.
 func Group(base *status.Collector) web.Page {
-	return web.Page{Title: "Overview", Every: time.Second, Style: Style, Open: func(ctx context.Context, t web.Target) web.Look {
-		c := t.Collector(base)
-		clk := base.Source.Clock()
-		c.Client, c.Asker = newSparing(c.Client, clk), newImpatient(ctx, c.Asker, clk)
-		return func(ctx context.Context) (web.View, error) {
-			seen, err := c.Look(ctx, t.Name)
-			if err != nil {
-				return web.View{}, err
+	return web.Page{
+		Title: "Overview",
+		Every: time.Second,
+		Style: Style,
+		Open: func(ctx context.Context, t web.Target) web.Look {
+			c := t.Collector(base)
+			clk := base.Source.Clock()
+			c.Client, c.Asker = newSparing(c.Client, clk), newImpatient(ctx, c.Asker, clk)
+			return func(ctx context.Context) (web.View, error) {
+				seen, err := c.Look(ctx, t.Name)
+				if err != nil {
+					return web.View{}, err
+				}
+				p := newGroupData(seen, t, clk.Now())
+				if err := p.Topology.readZones(ctx, c.Client); apierrors.IsForbidden(err) {
+					p.unseen = append(p.unseen, "zones: you are not allowed to list nodes")
+				} else if err != nil {
+					p.unseen = append(p.unseen, "zones: "+status.Brief(err))
+				}
+				return p.view()
 			}
-			p := newGroupData(seen, t, clk.Now())
-			if err := p.Topology.readZones(ctx, c.Client); apierrors.IsForbidden(err) {
-				p.unseen = append(p.unseen, "zones: you are not allowed to list nodes")
-			} else if err != nil {
-				p.unseen = append(p.unseen, "zones: "+status.Brief(err))
-			}
-			return p.view()
-		}
-	}}
+		},
+	}
 }
 
 // GroupView renders the Group page from what was seen at a time. It draws no zones, because the status has none.
@@ -99,20 +107,28 @@ type groupData struct {
 func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
 	p := &groupData{Target: t, Phase: seen.Phase()}
 	if d := seen.Group; d != nil {
-		p.Primary, p.Verdict, p.Topology, p.Takeover = d.Primary, d.Verdict(now, true), groupTopology(d), groupTakeover(d, t)
+		p.Primary, p.Verdict, p.Topology, p.Takeover = d.Primary, d.Verdict(now, true), groupTopology(d),
+			groupTakeover(d, t)
 		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), mostDatabases)]
 		p.Seeding, p.Databases, p.Facts = seedings(d), newGrid(d, t), groupFacts(d, now)
 		p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
 		return p
 	}
 	d := seen.Instance
-	p.Verdict, p.Topology, p.Takeover, p.Facts = d.Verdict(true), instanceTopology(d), instanceTakeover(), instanceFacts(d, now)
+	p.Verdict, p.Topology, p.Takeover, p.Facts = d.Verdict(true), instanceTopology(d), instanceTakeover(),
+		instanceFacts(d, now)
 	p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
 	return p
 }
 
 // shared sets what groups and instances have in common.
-func (p *groupData) shared(b status.Backups, problems []status.Problem, volumes []status.Volume, errs []status.Unseen, now time.Time) {
+func (p *groupData) shared(
+	b status.Backups,
+	problems []status.Problem,
+	volumes []status.Volume,
+	errs []status.Unseen,
+	now time.Time,
+) {
 	p.Level = p.Verdict.Level
 	p.Restorable, p.Problems, p.Volumes = newRestorable(b, now), newProblems(problems, b, now), newVolumes(volumes)
 	for _, e := range errs {

@@ -22,7 +22,8 @@ func openGroup(t *testing.T, w *world) web.Look {
 func TestGroup_AnswersTheThreeQuestions(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		expect(t, read(t, openGroup(t, newWorld(1))), "g000-rw:1433: writes OK, routes to g000-0", "zone of-node1", "g000-2 takes over without data loss",
+		expect(t, read(t, openGroup(t, newWorld(1))), "g000-rw:1433: writes OK, routes to g000-0",
+			"zone of-node1", "g000-2 takes over without data loss",
 			"kubectl mssql failover g000 --to g000-2 -n prod", "restorable to 1999-03-04T12:00:00")
 	})
 }
@@ -32,10 +33,12 @@ func TestGroup_PromisesATakeoverOnlyIfTheOperatorDoes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		type group = v1alpha1.SQLServerAvailabilityGroup
 		for want, edit := range map[string]func(*group){
-			"Writes stop":           func(g *group) { g.Status.Conditions[1].Status = "False" },
-			"Unknown":               func(g *group) { g.Status.Conditions[1].Status = "Unknown" },
-			"No automatic failover": func(g *group) { g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"} },
-			"A secondary takes":     func(g *group) { g.Status.Elected = "" },
+			"Writes stop": func(g *group) { g.Status.Conditions[1].Status = "False" },
+			"Unknown":     func(g *group) { g.Status.Conditions[1].Status = "Unknown" },
+			"No automatic failover": func(g *group) {
+				g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
+			},
+			"A secondary takes": func(g *group) { g.Status.Elected = "" },
 		} {
 			w := newWorld(1)
 			w.change(0, edit)
@@ -98,7 +101,8 @@ func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 		w.fail("reports", cluster.ErrManagersForbidden)
 		look := openGroup(t, w)
 		for range 3 {
-			expect(t, read(t, look), "zones: you are not allowed to list nodes", "you are not allowed to get pods/proxy")
+			expect(t, read(t, look), "zones: you are not allowed to list nodes",
+				"you are not allowed to get pods/proxy")
 			time.Sleep(refusalHolds / 3)
 		}
 		if nodes, reports := w.count("nodes"), w.count("reports"); nodes != 1 || reports != 3 {
@@ -112,12 +116,24 @@ func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 
 func TestGrid_ShowsWhatIsBehindAmongManyDatabases(t *testing.T) {
 	t.Parallel()
-	d := &status.Document{Primary: "a", Replicas: []status.ReplicaRow{{Name: "a"}, {Name: "witness", Mode: "config"}}, DatabasesTotal: 200}
-	for i := range 200 {
-		d.Databases = append(d.Databases, status.Database{Name: fmt.Sprintf("db%03d", i), Replica: "a", InStep: i != 177})
+	d := &status.Document{
+		Primary:        "a",
+		Replicas:       []status.ReplicaRow{{Name: "a"}, {Name: "witness", Mode: "config"}},
+		DatabasesTotal: 200,
 	}
-	if g := newGrid(d, target("g")); g.Rows[0].Name != "db177" || len(g.Rows)+g.More != 200 || g.More == 0 || len(g.Replicas) != 1 {
-		t.Errorf("the grid starts with %s, and has %d rows, %d more, and the columns %v", g.Rows[0].Name, len(g.Rows), g.More, g.Replicas)
+	for i := range 200 {
+		d.Databases = append(d.Databases, status.Database{
+			Name:    fmt.Sprintf("db%03d", i),
+			Replica: "a",
+			InStep:  i != 177,
+		})
+	}
+	if g := newGrid(d, target("g")); g.Rows[0].Name != "db177" ||
+		len(g.Rows)+g.More != 200 ||
+		g.More == 0 ||
+		len(g.Replicas) != 1 {
+		t.Errorf("the grid starts with %s, and has %d rows, %d more, and the columns %v",
+			g.Rows[0].Name, len(g.Rows), g.More, g.Replicas)
 	}
 }
 
@@ -128,7 +144,12 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 		for nodes := 1; nodes <= n; nodes++ {
 			top := topology{Services: []service{{to: []string{"0"}}, {}}}
 			for i := range n {
-				r := replica{Name: fmt.Sprint(i), Node: fmt.Sprint("node", i%nodes), zone: []string{"", "a", "b"}[i%nodes%3], primary: i == 0}
+				r := replica{
+					Name:    fmt.Sprint(i),
+					Node:    fmt.Sprint("node", i%nodes),
+					zone:    []string{"", "a", "b"}[i%nodes%3],
+					primary: i == 0,
+				}
 				if i > 0 {
 					r.Link = &link{}
 				}
@@ -140,7 +161,8 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 					taken = append(taken, area(b.rect))
 					for _, f := range d.Frames {
 						if own := f.Name == b.Node || f.Name == b.zone; own != area(b.rect).In(area(f.rect)) {
-							t.Errorf("%s, %d replicas on %d nodes: replica %s is misplaced to %s %s", d.Class, n, nodes, b.Name, f.Kind, f.Name)
+							t.Errorf("%s, %d replicas on %d nodes: replica %s is misplaced to %s %s",
+								d.Class, n, nodes, b.Name, f.Kind, f.Name)
 						}
 					}
 				}
@@ -165,8 +187,14 @@ func TestGroup_EstimatesTheOutageAndShowsRecoveries(t *testing.T) {
 		w := newWorld(1)
 		w.backlog = &ag.Backlog{
 			Open: &ag.OpenTransactions{Database: "orders", LogBytes: 2000 << 20},
-			Work: []ag.Work{{Database: "stock", Kind: ag.WorkRecovering, Percent: new(40), LeftSeconds: new(int64(50))}},
+			Work: []ag.Work{{
+				Database:    "stock",
+				Kind:        ag.WorkRecovering,
+				Percent:     new(40),
+				LeftSeconds: new(int64(50)),
+			}},
 		}
-		expect(t, read(t, openGroup(t, w)), "redo time on g000-2 unknown, roughly 40s of rollback in orders", "stock on g000-0 recovering 40% · about 50s left")
+		expect(t, read(t, openGroup(t, w)), "redo time on g000-2 unknown, roughly 40s of rollback in orders",
+			"stock on g000-0 recovering 40% · about 50s left")
 	})
 }

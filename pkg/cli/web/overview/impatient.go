@@ -15,8 +15,9 @@ import (
 // briefly is how long a look waits for what it can do without.
 const briefly = 300 * time.Millisecond
 
-// impatient asks the instance managers of one group. It waits only briefly for one that failed last time, and repeats that
-// failure while the request continues. Otherwise a dead node would slow the page down just when there is a failover to watch.
+// impatient asks the instance managers of one group. It waits only briefly for one that failed last time,
+// and repeats that failure while the request continues. Otherwise a dead node would slow the page down
+// just when there is a failover to watch.
 type impatient struct {
 	ctx   context.Context
 	asker cluster.Asker

@@ -10,7 +10,8 @@ import (
 const (
 	boxWidth, boxHeight         = 220, 92
 	serviceWidth, serviceHeight = 220, 48
-	// caption is the room for the name at the top of a frame, pad that at its other sides, and gap that between two frames.
+	// caption is the room for the name at the top of a frame, pad that at its other sides, and gap that
+	// between two frames.
 	caption, pad, gap = 24, 10, 12
 	// labelHeight is the room for the label of a link.
 	labelHeight = 36
@@ -67,8 +68,8 @@ type arrow struct {
 	Broken      bool
 }
 
-// Drawings returns the replicas side by side and one below the other. The style shows the one that fits. In both, a replica
-// keeps its place when the roles change.
+// Drawings returns the replicas side by side and one below the other. The style shows the one that fits. In both, a
+// replica keeps its place when the roles change.
 func (t topology) Drawings() []drawing { return []drawing{t.wide(), t.tall()} }
 
 // Size is the class that tells the style how much width the wide drawing needs.
@@ -136,7 +137,8 @@ func (d *drawing) routes(draw func(i int, s placedService, b box) arrow) {
 	}
 }
 
-// links adds an arrow from the primary to each secondary. Those that are in order come last, so they cover the common part.
+// links adds an arrow from the primary to each secondary. Those that are in order come last, so they
+// cover the common part.
 func (d *drawing) links(draw func(primary, b box) arrow) {
 	p, ok := d.primary()
 	for _, inOrder := range []bool{false, true} {
@@ -165,7 +167,12 @@ func (t topology) wide() drawing {
 		for _, node := range zone {
 			d.frame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{rect: rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight}, replica: r, LabelX: x + pad + 46, LabelY: nodeTop + nodeHeight + zoneSide + 20})
+				d.Boxes = append(d.Boxes, box{
+					rect:    rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight},
+					replica: r,
+					LabelX:  x + pad + 46,
+					LabelY:  nodeTop + nodeHeight + zoneSide + 20,
+				})
 				x += boxWidth + pad
 			}
 			x += pad + gap
@@ -180,7 +187,10 @@ func (t topology) wide() drawing {
 	d.H = floor + 2
 	left := (d.W - servicesWidth) / 2
 	for i, s := range t.Services {
-		d.Services = append(d.Services, placedService{rect: rect{X: left + i*(serviceWidth+4*gap), Y: 1, W: serviceWidth, H: serviceHeight}, service: s})
+		d.Services = append(d.Services, placedService{
+			rect:    rect{X: left + i*(serviceWidth+4*gap), Y: 1, W: serviceWidth, H: serviceHeight},
+			service: s,
+		})
 	}
 	d.routes(func(i int, s placedService, b box) arrow {
 		to := b.right() - 32 + 16*i
@@ -190,7 +200,12 @@ func (t topology) wide() drawing {
 		bus := floor + labelHeight + 18
 		d.H = bus + 4
 		d.links(func(p, b box) arrow {
-			return arrow{Path: detourDown(p.X+32, p.bottom(), bus, b.X+32, b.bottom()+8), X: b.X + 32, Y: b.bottom(), Angle: -90}
+			return arrow{
+				Path:  detourDown(p.X+32, p.bottom(), bus, b.X+32, b.bottom()+8),
+				X:     b.X + 32,
+				Y:     b.bottom(),
+				Angle: -90,
+			}
 		})
 	}
 	d.widen(servicesWidth + 2)
@@ -212,7 +227,10 @@ func (t topology) tall() drawing {
 	zoneTop, zoneSide := t.margins()
 	y := 1
 	for _, s := range t.Services {
-		d.Services = append(d.Services, placedService{rect: rect{X: left, Y: y, W: width - 2*left + 8, H: serviceHeight}, service: s})
+		d.Services = append(d.Services, placedService{
+			rect:    rect{X: left, Y: y, W: width - 2*left + 8, H: serviceHeight},
+			service: s,
+		})
 		y += serviceHeight + gap
 	}
 	outer := rect{X: left, W: width - 2*left + 8}
@@ -225,7 +243,12 @@ func (t topology) tall() drawing {
 			nodeY := y
 			y += caption
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{rect: rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight}, replica: r, LabelX: nodeX + pad + 4, LabelY: y + boxHeight + 17})
+				d.Boxes = append(d.Boxes, box{
+					rect:    rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight},
+					replica: r,
+					LabelX:  nodeX + pad + 4,
+					LabelY:  y + boxHeight + 17,
+				})
 				y += boxHeight + pad
 				if len(t.Replicas) > 1 {
 					y += labelHeight - 4
@@ -244,7 +267,12 @@ func (t topology) tall() drawing {
 		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, to), X: b.X, Y: to}
 	})
 	d.links(func(p, b box) arrow {
-		return arrow{Path: detourAside(p.right(), p.midY(), width-3, b.right()+8, b.midY()), X: b.right(), Y: b.midY(), Angle: 180}
+		return arrow{
+			Path:  detourAside(p.right(), p.midY(), width-3, b.right()+8, b.midY()),
+			X:     b.right(),
+			Y:     b.midY(),
+			Angle: 180,
+		}
 	})
 	return d
 }
@@ -266,5 +294,6 @@ func detourDown(x1, y1, low, x2, y2 int) string {
 func detourAside(x1, y1, rail, x2, y2 int) string {
 	out := bend * cmp.Compare(rail, x1)
 	along := bend * cmp.Compare(y2, y1)
-	return fmt.Sprintf("M%d %dH%dq%d 0 %d %dV%dq0 %d %d %dH%d", x1, y1, rail-out, out, out, along, y2-along, along, -out, along, x2)
+	return fmt.Sprintf("M%d %dH%dq%d 0 %d %dV%dq0 %d %d %dH%d",
+		x1, y1, rail-out, out, out, along, y2-along, along, -out, along, x2)
 }

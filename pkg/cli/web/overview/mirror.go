@@ -21,8 +21,8 @@ import (
 const (
 	// watchLasts ends every watch, so that one that hangs is replaced.
 	watchLasts = 5 * time.Minute
-	// listHolds is the pause between two lists for each object in them, while there is no watch. It keeps the cost of decoding
-	// the same for fleets of all sizes.
+	// listHolds is the pause between two lists for each object in them, while there is no watch. It keeps the cost of
+	// decoding the same for fleets of all sizes.
 	listHolds = 20 * time.Millisecond
 )
 
@@ -39,8 +39,8 @@ func newWatcher(config *rest.Config, like client.Client) (watcher, error) {
 	return c.Watch, nil
 }
 
-// mirrors is a client that lists groups and instances from memory. The caller must not change them, and must always pass the
-// same options.
+// mirrors is a client that lists groups and instances from memory. The caller must not change them, and must always
+// pass the same options.
 type mirrors struct {
 	client.Client
 	groups, instances *mirror
@@ -62,8 +62,8 @@ func (c mirrors) List(ctx context.Context, list client.ObjectList, opts ...clien
 	return c.Client.List(ctx, list, opts...)
 }
 
-// mirror holds the objects of one kind. Unlike an informer, it fails while the API server does, and needs no permission to
-// watch.
+// mirror holds the objects of one kind. Unlike an informer, it fails while the API server does, and needs
+// no permission to watch.
 type mirror struct {
 	ctx     context.Context
 	reader  client.Reader
@@ -131,7 +131,10 @@ func (m *mirror) load(ctx context.Context, into client.ObjectList, opts []client
 	lasts, stop := context.WithTimeout(m.ctx, watchLasts)
 	l := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
 	m.current = l
-	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error { l.apply(watch.Added, o); return nil }); err != nil {
+	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error {
+		l.apply(watch.Added, o)
+		return nil
+	}); err != nil {
 		return err
 	}
 	if m.unwatched == nil || m.clock.Since(m.unwatchedAt) >= refusalHolds {

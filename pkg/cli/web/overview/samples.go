@@ -56,10 +56,17 @@ type sampler struct {
 }
 
 func newSampler(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock) *sampler {
-	return &sampler{ctx: ctx, asker: asker, clock: clk, asking: map[client.ObjectKey]bool{}, refused: map[string]time.Time{}}
+	return &sampler{
+		ctx:     ctx,
+		asker:   asker,
+		clock:   clk,
+		asking:  map[client.ObjectKey]bool{},
+		refused: map[string]time.Time{},
+	}
 }
 
-// turn asks those sources whose samples are the oldest, waits briefly, and returns the samples of the sources that have one.
+// turn asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
+// sources that have one.
 func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectKey]sample {
 	ctx, cancel := context.WithTimeout(ctx, briefly)
 	defer cancel()

@@ -19,8 +19,8 @@ import (
 // refusalHolds is how long a missing permission is taken for granted, so that an open page does not fill the audit log.
 const refusalHolds = 30 * time.Second
 
-// sparing is a client for a page that reads the same things every second. It repeats refusals, and lists that are large and
-// slow to change, from memory.
+// sparing is a client for a page that reads the same things every second. It repeats refusals, and lists that are large
+// and slow to change, from memory.
 type sparing struct {
 	client.Client
 	clock clock.PassiveClock

@@ -33,14 +33,20 @@ type candidate struct{ Name, Loss, Why string }
 const ifItFails = "If the primary fails now"
 
 func instanceTakeover() takeover {
-	return takeover{Title: "If the server fails now", Tone: toneUnknown, Answer: "Writes stop until it has restarted", Detail: "An instance has no secondary."}
+	return takeover{
+		Title:  "If the server fails now",
+		Tone:   toneUnknown,
+		Answer: "Writes stop until it has restarted",
+		Detail: "An instance has no secondary.",
+	}
 }
 
 func groupTakeover(d *status.Document, target web.Target) takeover {
 	t := takeover{Title: ifItFails, Operation: d.Operation, Advice: d.Advice, Notes: notes(d)}
 	switch phase := v1alpha1.Phase(d.Phase); {
 	case d.Operation != nil:
-		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, becomes(d.Operation.Target), d.Operation.Cause
+		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, becomes(d.Operation.Target),
+			d.Operation.Cause
 	case phase == v1alpha1.PhaseBlocked:
 		t.Title = "Why failover is blocked"
 		t.Tone = toneError
@@ -53,7 +59,9 @@ func groupTakeover(d *status.Document, target web.Target) takeover {
 		t.Tone, t.Answer = prospect(d)
 		t.Outage = d.Outage
 		t.Detail, t.Candidates = "Automatic failover: "+d.AutomaticText(true), secondaries(d)
-		if safe := slices.DeleteFunc(slices.Clone(t.Candidates), func(c candidate) bool { return c.Loss != ag.IfPromotedNoLoss }); len(safe) > 0 {
+		if safe := slices.DeleteFunc(slices.Clone(t.Candidates), func(c candidate) bool {
+			return c.Loss != ag.IfPromotedNoLoss
+		}); len(safe) > 0 {
 			to := safe[max(0, slices.IndexFunc(safe, func(c candidate) bool { return c.Name == d.Elected }))]
 			t.Switchover = target.Self.Command("failover", d.Name, "--to", to.Name)
 		}
@@ -110,7 +118,8 @@ func secondaries(d *status.Document) (all []candidate) {
 func refused(d *status.Document) (all []candidate) {
 	for _, x := range d.Refusals {
 		c := candidate{Name: x.Replica, Why: x.Text()}
-		if i := slices.IndexFunc(d.Replicas, func(r status.ReplicaRow) bool { return r.Name == x.Replica }); i >= 0 && d.Replicas[i].IfPromoted != "-" {
+		if i := slices.IndexFunc(d.Replicas, func(r status.ReplicaRow) bool { return r.Name == x.Replica }); i >= 0 &&
+			d.Replicas[i].IfPromoted != "-" {
 			c.Loss = d.Replicas[i].IfPromoted
 		}
 		all = append(all, c)

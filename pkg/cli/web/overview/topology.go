@@ -89,7 +89,14 @@ func writesTone(d *status.Document) string {
 }
 
 func newReplica(d *status.Document, row status.ReplicaRow) replica {
-	r := replica{Name: row.Name, Node: row.Node, Role: row.Role, State: cmp.Or(row.State, "?"), Version: d.ServerVersion, primary: row.Name == d.Primary}
+	r := replica{
+		Name:    row.Name,
+		Node:    row.Node,
+		Role:    row.Role,
+		State:   cmp.Or(row.State, "?"),
+		Version: d.ServerVersion,
+		primary: row.Name == d.Primary,
+	}
 	r.Tone, r.Look = appearance(r.State, row.Mode)
 	for _, v := range d.OtherVersions {
 		if v.Replica == row.Name {
@@ -136,7 +143,8 @@ func appearance(state, mode string) (tone, look string) {
 	return toneWarning, ""
 }
 
-// seeded returns the progress of the transfers that are running, in percent of their bytes. The state counts the databases.
+// seeded returns the progress of the transfers that are running, in percent of their bytes. The state
+// counts the databases.
 func seeded(s status.Seeding) int {
 	var done, all float64
 	for _, db := range s.Databases {
@@ -150,7 +158,9 @@ func seeded(s status.Seeding) int {
 
 func newLink(row status.ReplicaRow, r replica) *link {
 	l := &link{Mode: row.Mode, Tone: r.Tone, Lag: "configuration only"}
-	l.Broken = r.Tone == toneError || r.Tone == toneWarning || slices.Contains([]string{"starting", "stopping"}, r.State)
+	l.Broken = r.Tone == toneError ||
+		r.Tone == toneWarning ||
+		slices.Contains([]string{"starting", "stopping"}, r.State)
 	if row.Mode == "config" {
 		return l
 	}

@@ -68,11 +68,19 @@ func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
 	s.PrimaryReplica = name + "-0"
 	s.Elected = name + "-2"
 	s.InitializationComplete = true
-	s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: "True"}, {Type: v1alpha1.ConditionFailoverReady, Status: "True"}}
+	s.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionAvailable, Status: "True"},
+		{Type: v1alpha1.ConditionFailoverReady, Status: "True"},
+	}
 	for i, replica := range g.ReplicaNames() {
 		s.ReplicaStatuses = append(s.ReplicaStatuses, v1alpha1.ReplicaStatus{
-			Name: replica, Role: "SECONDARY", State: "synchronized", Ready: true, FailoverReady: i > 0, Node: fmt.Sprint("node", i),
-			Volume: &v1alpha1.VolumeStatus{UsedPercent: new(int32(10 + 5*i))},
+			Name:          replica,
+			Role:          "SECONDARY",
+			State:         "synchronized",
+			Ready:         true,
+			FailoverReady: i > 0,
+			Node:          fmt.Sprint("node", i),
+			Volume:        &v1alpha1.VolumeStatus{UsedPercent: new(int32(10 + 5*i))},
 		})
 	}
 	s.ReplicaStatuses[0].Role, s.ReplicaStatuses[0].State = "PRIMARY", "online"
@@ -135,7 +143,9 @@ func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.L
 	switch l := list.(type) {
 	case *corev1.NodeList:
 		name, _ := o.FieldSelector.RequiresExactMatch("metadata.name")
-		l.Items = []corev1.Node{{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{corev1.LabelTopologyZone: "of-" + name}}}}
+		l.Items = []corev1.Node{{
+			ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{corev1.LabelTopologyZone: "of-" + name}},
+		}}
 		return w.call("nodes")
 	case *v1alpha1.SQLServerAvailabilityGroupList:
 		if o.Limit == 1 {
@@ -166,11 +176,21 @@ func (w *world) Report(ctx context.Context, _, pod string) (managerapi.Report, e
 	r := managerapi.Report{Replica: pod, Role: ag.RoleSecondary, Level: ag.LevelBackups, MeasuredAgoSeconds: new(0.0)}
 	if name, primary := strings.CutSuffix(pod, "-0"); primary {
 		r.Role = ag.RolePrimary
-		r.Backups = &backup.Summary{Mode: backup.ModeManaged, Known: true, Databases: 1, Until: time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local)}
+		r.Backups = &backup.Summary{
+			Mode:      backup.ModeManaged,
+			Known:     true,
+			Databases: 1,
+			Until:     time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local),
+		}
 		w.do(func() {
 			r.Backlog = w.backlog
 			for i := range int64(3) {
-				r.Copies = append(r.Copies, managerapi.Copy{Replica: fmt.Sprint(name, "-", i), Database: w.database, Sync: ag.SyncSynchronized, LagSeconds: new(w.lag * i)})
+				r.Copies = append(r.Copies, managerapi.Copy{
+					Replica:    fmt.Sprint(name, "-", i),
+					Database:   w.database,
+					Sync:       ag.SyncSynchronized,
+					LagSeconds: new(w.lag * i),
+				})
 			}
 		})
 	}

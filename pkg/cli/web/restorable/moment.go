@@ -90,12 +90,17 @@ func last(w *backup.Window) time.Time {
 	return w.Until
 }
 
-// advise says how a database is restored to the moment that a user has typed or clicked, or why it cannot be. An empty text
-// means the newest moment in the store.
+// advise says how a database is restored to the moment that a user has typed or clicked, or why it cannot be. An empty
+// text means the newest moment in the store.
 func advise(t backup.Timeline, target web.Target, database, text string, now time.Time) advice {
-	all := slices.DeleteFunc(slices.Clone(t.Databases), func(d backup.DatabaseTimeline) bool { return d.Name != database || len(d.Windows) == 0 })
+	all := slices.DeleteFunc(slices.Clone(t.Databases), func(d backup.DatabaseTimeline) bool {
+		return d.Name != database || len(d.Windows) == 0
+	})
 	if len(all) == 0 {
-		return advice{Level: "error", Says: fmt.Sprintf("The store has no backup of a database %s that can be restored.", database)}
+		return advice{
+			Level: "error",
+			Says:  fmt.Sprintf("The store has no backup of a database %s that can be restored.", database),
+		}
 	}
 	typed, err := backups.ParseTime("The time", text, now.Truncate(time.Second))
 	if err != nil {
@@ -121,25 +126,30 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 		a.Says = "This moment is in the future."
 	case s.in != nil && s.in.Abandoned:
 		a.Level = "warning"
-		a.Says = "This moment is on a branch that a forced failover has abandoned. The restored database has commits that the live one has lost."
+		a.Says = "This moment is on a branch that a forced failover has abandoned. " +
+			"The restored database has commits that the live one has lost."
 	case s.in != nil:
 		a = advice{Level: "ok", Says: "This moment can be restored."}
 	case slices.ContainsFunc(all, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
 		a.Level = "warning"
 		a.Says = "The backups of this moment are not listed here. The command checks them before it restores."
 	case s.hole != nil:
-		a.Says = fmt.Sprintf("This moment is in a hole and cannot be restored: no usable log backup covers the time from %s to %s.",
-			humanize.Stamp(s.hole.From, zone), humanize.Stamp(backups.RoundUp(s.hole.Until, time.Second), zone))
+		a.Says = fmt.Sprintf(
+			"This moment is in a hole and cannot be restored: no usable log backup covers the time from %s to %s.",
+			humanize.Stamp(s.hole.From, zone), humanize.Stamp(backups.RoundUp(s.hole.Until, time.Second), zone),
+		)
 	case s.before == nil:
 		a.Says = "This moment cannot be restored: it is before the oldest backup of this database."
 	case s.before.From.Equal(s.before.Until):
 		at = s.before.Until
 		a.Level = "warning"
 		a.Before = nil
-		a.Says = "No log backup covers this moment. The command restores the last backup before it, and lacks the commits in between."
+		a.Says = "No log backup covers this moment. The command restores the last backup before it, " +
+			"and lacks the commits in between."
 	case s.after == nil:
 		a.Level = "warning"
-		a.Says = "This moment is after the newest backup. The command takes a log backup first, which needs the live database and a working store."
+		a.Says = "This moment is after the newest backup. The command takes a log backup first, " +
+			"which needs the live database and a working store."
 	default:
 		a.Says = "This moment cannot be restored: no backup in the store covers it."
 	}

@@ -11,8 +11,12 @@ import (
 )
 
 var (
-	target = web.Target{Namespace: "prod", Name: "demo", Self: cmdline.Program{Name: "kubectl mssql", Namespace: "prod", Cluster: " --context eu"}}
-	now    = time.Date(2026, 12, 17, 20, 0, 0, 0, time.FixedZone("CET", 3600))
+	target = web.Target{
+		Namespace: "prod",
+		Name:      "demo",
+		Self:      cmdline.Program{Name: "kubectl mssql", Namespace: "prod", Cluster: " --context eu"},
+	}
+	now = time.Date(2026, 12, 17, 20, 0, 0, 0, time.FixedZone("CET", 3600))
 )
 
 // hour is a quarter of a second after the full hour, as the ends of windows are no whole seconds.
@@ -24,36 +28,132 @@ func window(from, until int) backup.Window {
 	return backup.Window{From: hour(from), Until: hour(until)}
 }
 
-var timeline = backup.Timeline{Archive: "demo-k3v9x2", Databases: []backup.DatabaseTimeline{
-	{Name: "it's", Family: "a", LastLog: hour(19), Windows: []backup.Window{window(1, 19)}},
-	{Name: "msdb", Family: "m", Windows: []backup.Window{window(1, 1)}},
-	{Name: "orders", Family: "b", LastLog: hour(2), Windows: []backup.Window{window(1, 2)}},
-	{Name: "orders", Family: "c", LastLog: hour(19), Windows: []backup.Window{window(4, 6), window(8, 10), {From: hour(10), Until: hour(11), Abandoned: true}, window(12, 19)}},
-	{Name: "simple", Family: "d", Windows: []backup.Window{window(1, 1), window(13, 13)}},
-}}
+var timeline = backup.Timeline{
+	Archive: "demo-k3v9x2",
+	Databases: []backup.DatabaseTimeline{
+		{Name: "it's", Family: "a", LastLog: hour(19), Windows: []backup.Window{window(1, 19)}},
+		{Name: "msdb", Family: "m", Windows: []backup.Window{window(1, 1)}},
+		{Name: "orders", Family: "b", LastLog: hour(2), Windows: []backup.Window{window(1, 2)}},
+		{
+			Name:    "orders",
+			Family:  "c",
+			LastLog: hour(19),
+			Windows: []backup.Window{
+				window(4, 6),
+				window(8, 10),
+				{From: hour(10), Until: hour(11), Abandoned: true},
+				window(12, 19),
+			},
+		},
+		{Name: "simple", Family: "d", Windows: []backup.Window{window(1, 1), window(13, 13)}},
+	},
+}
 
 func TestAdvise(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ database, text, level, says, at, before, after string }{
-		{database: "orders", text: "2026-12-17T04:00:00.000Z", level: "ok", says: "can be restored", at: "05:00:00", before: "", after: ""},
-		{database: "orders", text: "1:30", level: "ok", says: "can be restored", at: "01:30:00", before: "", after: ""}, // the database that was dropped
-		{database: "orders", text: "2h ago", level: "ok", says: "can be restored", at: "18:00:00", before: "", after: ""},
+		{
+			database: "orders",
+			text:     "2026-12-17T04:00:00.000Z",
+			level:    "ok",
+			says:     "can be restored",
+			at:       "05:00:00",
+			before:   "",
+			after:    "",
+		},
+		// the database that was dropped
+		{database: "orders", text: "1:30", level: "ok", says: "can be restored", at: "01:30:00", before: "", after: ""},
+		{
+			database: "orders",
+			text:     "2h ago",
+			level:    "ok",
+			says:     "can be restored",
+			at:       "18:00:00",
+			before:   "",
+			after:    "",
+		},
 		{database: "orders", text: "", level: "ok", says: "can be restored", at: "19:00:00", before: "", after: ""},
-		{database: "orders", text: "7:00", level: "error", says: "hole and cannot be restored: no usable log backup covers the time from 2026-12-17T06:00:00+01:00 to 2026-12-17T08:00:01+01:00", at: "", before: "06:00:00", after: "08:00:01"},
+		{
+			database: "orders",
+			text:     "7:00",
+			level:    "error",
+			says: "hole and cannot be restored: no usable log backup covers the time from " +
+				"2026-12-17T06:00:00+01:00 to 2026-12-17T08:00:01+01:00",
+			at:     "",
+			before: "06:00:00",
+			after:  "08:00:01",
+		},
 		{database: "orders", text: "8:00", level: "error", says: "hole", at: "", before: "06:00:00", after: "08:00:01"},
-		{database: "orders", text: "10:30", level: "warning", says: "abandoned", at: "10:30:00", before: "10:00:00", after: "12:00:01"},
-		{database: "orders", text: "3:00", level: "error", says: "no backup in the store covers it", at: "", before: "02:00:00", after: "04:00:01"},
-		{database: "orders", text: "0:30", level: "error", says: "before the oldest backup", at: "", before: "", after: "01:00:01"},
-		{database: "orders", text: "19:30", level: "warning", says: "takes a log backup first", at: "19:30:00", before: "19:00:00", after: ""},
+		{
+			database: "orders",
+			text:     "10:30",
+			level:    "warning",
+			says:     "abandoned",
+			at:       "10:30:00",
+			before:   "10:00:00",
+			after:    "12:00:01",
+		},
+		{
+			database: "orders",
+			text:     "3:00",
+			level:    "error",
+			says:     "no backup in the store covers it",
+			at:       "",
+			before:   "02:00:00",
+			after:    "04:00:01",
+		},
+		{
+			database: "orders",
+			text:     "0:30",
+			level:    "error",
+			says:     "before the oldest backup",
+			at:       "",
+			before:   "",
+			after:    "01:00:01",
+		},
+		{
+			database: "orders",
+			text:     "19:30",
+			level:    "warning",
+			says:     "takes a log backup first",
+			at:       "19:30:00",
+			before:   "19:00:00",
+			after:    "",
+		},
 		{database: "orders", text: "21:00", level: "error", says: "future", at: "", before: "19:00:00", after: ""},
-		{database: "orders", text: "soon", level: "error", says: "must be a date with a time", at: "", before: "", after: ""},
-		{database: "simple", text: "12:00", level: "warning", says: "lacks the commits in between", at: "01:00:00.25", before: "", after: "13:00:00.25"},
-		{database: "Orders", text: "5:00", level: "error", says: "no backup of a database Orders", at: "", before: "", after: ""},
+		{
+			database: "orders",
+			text:     "soon",
+			level:    "error",
+			says:     "must be a date with a time",
+			at:       "",
+			before:   "",
+			after:    "",
+		},
+		{
+			database: "simple",
+			text:     "12:00",
+			level:    "warning",
+			says:     "lacks the commits in between",
+			at:       "01:00:00.25",
+			before:   "",
+			after:    "13:00:00.25",
+		},
+		{
+			database: "Orders",
+			text:     "5:00",
+			level:    "error",
+			says:     "no backup of a database Orders",
+			at:       "",
+			before:   "",
+			after:    "",
+		},
 	} {
 		a := advise(timeline, target, c.database, c.text, now)
 		command := ""
 		if c.at != "" {
-			command = "kubectl mssql restore demo --database " + c.database + " --at 2026-12-17T" + c.at + "+01:00 -n prod --context eu"
+			command = "kubectl mssql restore demo --database " + c.database + " --at 2026-12-17T" + c.at +
+				"+01:00 -n prod --context eu"
 		}
 		clock := func(m *moment) string {
 			if m == nil {
@@ -61,23 +161,38 @@ func TestAdvise(t *testing.T) {
 			}
 			return strings.TrimSuffix(strings.TrimPrefix(m.Text, "2026-12-17T"), "+01:00")
 		}
-		if a.Level != c.level || !strings.Contains(a.Says, c.says) || a.Command != command || clock(a.Before) != c.before || clock(a.After) != c.after {
-			t.Errorf("%s at %q: %s, %q, command %q, nearest %q and %q; want %+v", c.database, c.text, a.Level, a.Says, a.Command, clock(a.Before), clock(a.After), c)
+		if a.Level != c.level ||
+			!strings.Contains(a.Says, c.says) ||
+			a.Command != command ||
+			clock(a.Before) != c.before ||
+			clock(a.After) != c.after {
+			t.Errorf("%s at %q: %s, %q, command %q, nearest %q and %q; want %+v",
+				c.database, c.text, a.Level, a.Says, a.Command, clock(a.Before), clock(a.After), c)
 		}
 	}
 }
 
 func TestAdvise_QuotesTheNameForAShell(t *testing.T) {
 	t.Parallel()
-	if got := advise(timeline, target, "it's", "5:00", now).Command; !strings.Contains(got, ` --database 'it'\''s' --at `) {
+	if got := advise(
+		timeline, target, "it's", "5:00", now,
+	).Command; !strings.Contains(got, ` --database 'it'\''s' --at `) {
 		t.Error(got)
 	}
 }
 
 func TestAdvise_DoesNotJudgeAMomentThatIsNotListed(t *testing.T) {
 	t.Parallel()
-	cut := backup.Timeline{Databases: []backup.DatabaseTimeline{{Name: "orders", ListedFrom: hour(4), Windows: []backup.Window{window(4, 6)}}}}
-	if a := advise(cut, target, "orders", "2:00", now); a.Level != "warning" || !strings.Contains(a.Says, "not listed") || a.Command == "" {
+	cut := backup.Timeline{
+		Databases: []backup.DatabaseTimeline{{
+			Name:       "orders",
+			ListedFrom: hour(4),
+			Windows:    []backup.Window{window(4, 6)},
+		}},
+	}
+	if a := advise(cut, target, "orders", "2:00", now); a.Level != "warning" ||
+		!strings.Contains(a.Says, "not listed") ||
+		a.Command == "" {
 		t.Errorf("%+v", a)
 	}
 }

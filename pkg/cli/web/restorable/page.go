@@ -1,5 +1,5 @@
-// Package restorable is the dashboard's page Backups: the times to which each database can be restored, and the command that
-// restores it to one of them. An instance manager reads the store, so the page needs no credentials for it.
+// Package restorable is the dashboard's page Backups: the times to which each database can be restored, and the command
+// that restores it to one of them. An instance manager reads the store, so the page needs no credentials for it.
 package restorable
 
 import (
@@ -25,8 +25,9 @@ var (
 	script string
 )
 
-// A request for the timeline can make an instance manager list its whole archive, and stores charge for that. So the page asks
-// again after listingPause only if the backups have changed or the last request has failed, and otherwise after listingAge.
+// A request for the timeline can make an instance manager list its whole archive, and stores charge for
+// that. So the page asks again after listingPause only if the backups have changed or the last request
+// has failed, and otherwise after listingAge.
 const (
 	listingPause = 15 * time.Second
 	listingAge   = 5 * time.Minute
@@ -38,10 +39,17 @@ const (
 
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
-	return web.Page{Slug: "backups", Title: "Backups", Every: 5 * time.Second, Style: style, Script: script, Open: func(ctx context.Context, t web.Target) web.Look {
-		r := &reader{open: ctx, collector: t.Collector(c), target: t}
-		return r.look
-	}}
+	return web.Page{
+		Slug:   "backups",
+		Title:  "Backups",
+		Every:  5 * time.Second,
+		Style:  style,
+		Script: script,
+		Open: func(ctx context.Context, t web.Target) web.Look {
+			r := &reader{open: ctx, collector: t.Collector(c), target: t}
+			return r.look
+		},
+	}
 }
 
 // listing is the last timeline of an archive, and why no newer one could be read.
@@ -50,7 +58,8 @@ type listing struct {
 	// at is when the timeline arrived, or zero if none has.
 	at  time.Time
 	err error
-	// earlier names the archives to which the server no longer writes, newest first, and earlierCommand lists the first.
+	// earlier names the archives to which the server no longer writes, newest first, and earlierCommand
+	// lists the first.
 	earlier        []string
 	earlierCommand string
 }
@@ -63,7 +72,8 @@ type reader struct {
 	target    web.Target
 
 	listing listing
-	// askedAt is when the last request began, and askedFor describes the backups then. answer is nil unless it is underway.
+	// askedAt is when the last request began, and askedFor describes the backups then. answer is nil
+	// unless it is underway.
 	askedAt  time.Time
 	askedFor string
 	answer   chan listing
@@ -97,7 +107,9 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
 	age := clock.Since(r.askedAt)
 	took := max(0, r.listing.at.Sub(r.askedAt))
-	if r.answer == nil && age >= listingShare*took && (age >= listingAge || (age >= listingPause && (state != r.askedFor || r.listing.err != nil))) {
+	if r.answer == nil &&
+		age >= listingShare*took &&
+		(age >= listingAge || (age >= listingPause && (state != r.askedFor || r.listing.err != nil))) {
 		answer := make(chan listing, 1)
 		r.askedAt = clock.Now()
 		r.askedFor = state
@@ -140,7 +152,8 @@ func (r *reader) list(unseen []status.Unseen) (l listing) {
 	return l
 }
 
-// respondingFirst moves the pods whose instance manager has just failed to the end. A request to a dead node takes minutes.
+// respondingFirst moves the pods whose instance manager has just failed to the end. A request to a dead
+// node takes minutes.
 func respondingFirst(pods []string, unseen []status.Unseen) []string {
 	var responding, failed []string
 	for _, pod := range pods {

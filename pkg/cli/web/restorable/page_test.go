@@ -31,7 +31,10 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 	t.Helper()
 	a := clitest.Start(t)
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
-	i.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "backups"}}}
+	i.Spec.Backup = &v1alpha1.BackupSpec{
+		Mode:  v1alpha1.BackupManaged,
+		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "backups"}},
+	}
 	i.Status.Backup = &v1alpha1.BackupStatus{Archive: timeline.Archive}
 	a.Add(t, i)
 	text, _ := json.Marshal(timeline)
@@ -61,14 +64,18 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 	t.Parallel()
 	a, look := open(t)
-	if body := look(0); !strings.Contains(body, "2 holes") || !strings.Contains(body, "abandoned branch") || strings.Contains(body, "msdb") {
+	if body := look(0); !strings.Contains(body, "2 holes") ||
+		!strings.Contains(body, "abandoned branch") ||
+		strings.Contains(body, "msdb") {
 		t.Fatal(body)
 	}
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "damaged")
 	if body := look(listingAge - time.Second); strings.Contains(body, "no-listing") {
 		t.Error("the archive was listed again although nothing has changed")
 	}
-	if body := look(time.Second); !strings.Contains(body, "The bars are from 2026-12-17T20:00:00") || !strings.Contains(body, "2 holes") || !strings.Contains(body, "the newest 2026-12-17T13:00:00.25") {
+	if body := look(time.Second); !strings.Contains(body, "The bars are from 2026-12-17T20:00:00") ||
+		!strings.Contains(body, "2 holes") ||
+		!strings.Contains(body, "the newest 2026-12-17T13:00:00.25") {
 		t.Error(body)
 	}
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "{}")
@@ -85,15 +92,23 @@ func TestLook_SaysWhichRightIsMissing(t *testing.T) {
 		a.Forbid(verb, "pods/portforward")
 	}
 	body := look(0)
-	want := []string{"The times are unknown", "not allowed to get pods/proxy", "kubectl mssql backup list --store s3://backups demo-k3v9x2"}
-	if slices.ContainsFunc(want, func(s string) bool { return !strings.Contains(body, s) }) || strings.Contains(body, "healthy") {
+	want := []string{
+		"The times are unknown",
+		"not allowed to get pods/proxy",
+		"kubectl mssql backup list --store s3://backups demo-k3v9x2",
+	}
+	if slices.ContainsFunc(want, func(s string) bool { return !strings.Contains(body, s) }) ||
+		strings.Contains(body, "healthy") {
 		t.Error(body)
 	}
 }
 
 func TestRespondingFirst(t *testing.T) {
 	t.Parallel()
-	got := respondingFirst([]string{"demo-0", "demo-1", "demo-2"}, []status.Unseen{{Source: "lease"}, {Source: "manager/demo-0"}})
+	got := respondingFirst([]string{"demo-0", "demo-1", "demo-2"}, []status.Unseen{
+		{Source: "lease"},
+		{Source: "manager/demo-0"},
+	})
 	if !slices.Equal(got, []string{"demo-1", "demo-2", "demo-0"}) {
 		t.Error(got)
 	}

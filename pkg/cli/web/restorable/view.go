@@ -77,11 +77,22 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (web.View, error) {
 	now := clock()
 	d := data{
-		Backups: b, Managed: b.Mode == v1alpha1.BackupManaged, Level: verdicts[b.State].level, Title: verdicts[b.State].title, Says: backups.Restorable(b, now),
-		Zone: humanize.Zone(now), SetUp: backups.SetUp(t.Self, t.Name), ListCommand: t.Self.Command("backup list", t.Name),
+		Backups:     b,
+		Managed:     b.Mode == v1alpha1.BackupManaged,
+		Level:       verdicts[b.State].level,
+		Title:       verdicts[b.State].title,
+		Says:        backups.Restorable(b, now),
+		Zone:        humanize.Zone(now),
+		SetUp:       backups.SetUp(t.Self, t.Name),
+		ListCommand: t.Self.Command("backup list", t.Name),
 	}
 	for _, p := range b.Problems {
-		x := problem{Level: "unknown", Text: backups.ProblemText(p, now), Effect: backups.Effect(p, false, now), Remedy: p.Remedy}
+		x := problem{
+			Level:  "unknown",
+			Text:   backups.ProblemText(p, now),
+			Effect: backups.Effect(p, false, now),
+			Remedy: p.Remedy,
+		}
 		if p.Serious() {
 			x.Level = "error"
 		}
@@ -92,9 +103,12 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 		d.draw(l, now)
 	}
 	body, err := page.Render(d)
-	return web.View{Body: body, Answer: func(q url.Values) (template.HTML, error) {
-		return answerPage.Render(advise(l.Timeline, t, q.Get("database"), q.Get("at"), clock()))
-	}}, err
+	return web.View{
+		Body: body,
+		Answer: func(q url.Values) (template.HTML, error) {
+			return answerPage.Render(advise(l.Timeline, t, q.Get("database"), q.Get("at"), clock()))
+		},
+	}, err
 }
 
 func (d *data) draw(l listing, now time.Time) {
@@ -140,7 +154,12 @@ func axisOf(all []backup.DatabaseTimeline, now time.Time) chart.Axis {
 
 func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	zone := now.Location()
-	r := row{Key: d.Family + "/" + d.Replica + "/" + d.Name, Name: d.Name, Replica: d.Replica, Size: humanize.Size(d.Bytes)}
+	r := row{
+		Key:     d.Family + "/" + d.Replica + "/" + d.Name,
+		Name:    d.Name,
+		Replica: d.Replica,
+		Size:    humanize.Size(d.Bytes),
+	}
 	place := func(w backup.Window, title string) span {
 		const thinnest = 0.004 // a hole shows however short it is
 		width := max(axis.Share(w.Until)-axis.Share(w.From), thinnest)

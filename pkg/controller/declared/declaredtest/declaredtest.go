@@ -54,28 +54,45 @@ func Scheme(t *testing.T) *runtime.Scheme {
 	return s
 }
 
-// Client returns a fake client that holds the group demo with its primary demo-0, the instance single, and the given objects.
+// Client returns a fake client that holds the group demo with its primary demo-0, the instance single,
+// and the given objects.
 func Client(t *testing.T, objects ...client.Object) client.Client {
 	t.Helper()
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "demo", UID: "g"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "demo", UID: "g"},
+	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.PrimaryReplica = "demo-0"
 	g.Status.Authority = &v1alpha1.AuthorityStatus{Epoch: 4}
-	objects = append(objects, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "single", UID: "i"}})
+	objects = append(objects, g, &v1alpha1.SQLServerInstance{
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "single", UID: "i"},
+	})
 	for _, server := range []string{"demo", "single"} {
 		objects = append(objects,
-			&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: server + "-0"}, Status: corev1.PodStatus{PodIP: "127.0.0.1"}},
-			&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: server + "-ca"}, Data: map[string]string{"ca.crt": "the CA"}})
+			&corev1.Pod{
+				ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: server + "-0"},
+				Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
+			},
+			&corev1.ConfigMap{
+				ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: server + "-ca"},
+				Data:       map[string]string{"ca.crt": "the CA"},
+			})
 	}
 	return fake.NewClientBuilder().WithScheme(Scheme(t)).WithObjects(objects...).
-		WithStatusSubresource(&v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}, &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}).Build()
+		WithStatusSubresource(
+			&v1alpha1.SQLServerDatabase{},
+			&v1alpha1.SQLServerLogin{},
+			&v1alpha1.SQLServerAvailabilityGroup{},
+			&v1alpha1.SQLServerInstance{},
+		).Build()
 }
 
 // Pass reconciles an object and then reads it into o. It returns nil if the object no longer exists.
 func Pass[T client.Object](t *testing.T, r interface {
 	client.Client
 	reconcile.Reconciler
-}, name string, o T) T {
+}, name string, o T,
+) T {
 	t.Helper()
 	var none T
 	key := client.ObjectKey{Namespace: Namespace, Name: name}
@@ -96,7 +113,11 @@ func Pass[T client.Object](t *testing.T, r interface {
 func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
 	t.Helper()
 	c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady)
-	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, text) || c.ObservedGeneration != o.GetGeneration() {
+	if c == nil ||
+		c.Status != status ||
+		c.Reason != reason ||
+		!strings.Contains(c.Message, text) ||
+		c.ObservedGeneration != o.GetGeneration() {
 		t.Errorf("%s: got %+v, want %s %s %q", o.GetName(), c, status, reason, text)
 	}
 }
@@ -112,14 +133,19 @@ func BusyStart(t *testing.T, c client.Client) *declared.Start {
 	if err := c.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
-	return &declared.Start{Clock: clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)), GroupsWait: func() bool { return true }}
+	return &declared.Start{
+		Clock:      clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)),
+		GroupsWait: func() bool { return true },
+	}
 }
 
 // Asks reconciles an object once, and reports whether that has sent a task. The pass must ask for another one.
 func (m *Manager) Asks(t *testing.T, r reconcile.Reconciler, name string) bool {
 	t.Helper()
 	before := len(m.Asked)
-	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name}})
+	result, err := r.Reconcile(t.Context(), ctrl.Request{
+		NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name},
+	})
 	if err != nil || result.RequeueAfter <= 0 {
 		t.Fatalf("the pass has returned %+v and the error %v", result, err)
 	}

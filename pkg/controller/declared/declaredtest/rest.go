@@ -58,11 +58,24 @@ func (n *Meter) Cached(c client.Client) client.Client {
 			n.add(&n.Writes, 1)
 			return c.Create(ctx, o, opts...)
 		},
-		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+		Patch: func(
+			ctx context.Context,
+			c client.WithWatch,
+			o client.Object,
+			p client.Patch,
+			opts ...client.PatchOption,
+		) error {
 			n.add(&n.Writes, 1)
 			return c.Patch(ctx, o, p, opts...)
 		},
-		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+		SubResourcePatch: func(
+			ctx context.Context,
+			c client.Client,
+			sub string,
+			o client.Object,
+			p client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
 			n.add(&n.Writes, 1)
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
@@ -72,7 +85,13 @@ func (n *Meter) Cached(c client.Client) client.Client {
 // Live returns c as the client that reads from the API server.
 func (n *Meter) Live(c client.Client) client.Reader {
 	return interceptor.NewClient(c.(client.WithWatch), interceptor.Funcs{
-		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+		Get: func(
+			ctx context.Context,
+			c client.WithWatch,
+			key client.ObjectKey,
+			o client.Object,
+			opts ...client.GetOption,
+		) error {
 			if _, ok := o.(*metav1.PartialObjectMetadata); ok {
 				n.add(&n.MetadataReads, 1)
 			} else {
@@ -83,7 +102,8 @@ func (n *Meter) Live(c client.Client) client.Reader {
 	})
 }
 
-// Checker answers as an instance manager does: a task runs when it is first sent, and has the Manager's answer when it is polled.
+// Checker answers as an instance manager does: a task runs when it is first sent, and has the Manager's
+// answer when it is polled.
 type Checker struct {
 	*Manager
 	Cost    *Meter
@@ -101,8 +121,8 @@ func (c *Checker) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 	return c.Manager.Task(ctx, key, replica, pod, t)
 }
 
-// Queue reconciles one object in virtual time: when a pass has asked for it, and after each call of wake. The passes run inside
-// of wait, which lets that much time pass.
+// Queue reconciles one object in virtual time: when a pass has asked for it, and after each call of wake. The passes
+// run inside of wait, which lets that much time pass.
 func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Duration), wake func(reconcile.Request)) {
 	request := reconcile.Request{NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name}}
 	woken := make(chan struct{}, 1)

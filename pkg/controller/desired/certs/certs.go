@@ -1,5 +1,5 @@
-// Package certs is the certificate authority of one availability group or instance. It issues the TDS certificates of the
-// servers and the certificates of the instance managers. It reads no clock: the caller passes the time.
+// Package certs is the certificate authority of one availability group or instance. It issues the TDS certificates of
+// the servers and the certificates of the instance managers. It reads no clock: the caller passes the time.
 package certs
 
 import (
@@ -56,7 +56,8 @@ type Leaf struct {
 	RSA bool
 }
 
-// authorityBits is the size of the authority's key. 2048 bits are recommended only until 2030, and the authority lives longer.
+// authorityBits is the size of the authority's key. 2048 bits are recommended only until 2030, and the
+// authority lives longer.
 const authorityBits = 3072
 
 // NewRSAKey generates every RSA key. Tests that need hundreds of keys replace it before they start.
@@ -73,9 +74,9 @@ func CommonName(names ...string) string {
 	return names[len(names)-1][:most]
 }
 
-// NewAuthority creates a self-signed authority and returns its certificate and key as PEM. The key is RSA, because SQL Server
-// is not known to accept certificates signed with any other kind. Authorities from release 0.1.0 are ECDSA, and are kept
-// because clients trust them.
+// NewAuthority creates a self-signed authority and returns its certificate and key as PEM. The key is RSA, because SQL
+// Server is not known to accept certificates signed with any other kind. Authorities from release 0.1.0 are ECDSA, and
+// are kept because clients trust them.
 func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err error) {
 	key, err := NewRSAKey(authorityBits)
 	if err != nil {
@@ -96,15 +97,21 @@ func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err
 
 func authorityTemplate(serial *big.Int, notBefore, now time.Time) *x509.Certificate {
 	return &x509.Certificate{
-		SerialNumber: serial, NotBefore: notBefore, NotAfter: now.Add(AuthorityValidity),
-		IsCA: true, BasicConstraintsValid: true, MaxPathLenZero: true,
-		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
+		SerialNumber:          serial,
+		NotBefore:             notBefore,
+		NotAfter:              now.Add(AuthorityValidity),
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		MaxPathLenZero:        true,
+		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
 	}
 }
 
 // ParseAuthority parses the certificate and key that NewAuthority returned.
 func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
-	return knownAuthorities.of(certPEM, keyPEM, func() (*Authority, error) { return parseAuthority(bytes.Clone(certPEM), keyPEM) })
+	return knownAuthorities.of(certPEM, keyPEM, func() (*Authority, error) {
+		return parseAuthority(bytes.Clone(certPEM), keyPEM)
+	})
 }
 
 func parseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
@@ -166,10 +173,14 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 		end = a.cert.NotAfter
 	}
 	template := &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: l.CommonName, OrganizationalUnit: a.unit},
-		NotBefore: now.Add(-backdate), NotAfter: end,
-		DNSNames: l.DNSNames, IPAddresses: l.IPs,
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: l.usages(),
+		SerialNumber: serial,
+		Subject:      pkix.Name{CommonName: l.CommonName, OrganizationalUnit: a.unit},
+		NotBefore:    now.Add(-backdate),
+		NotAfter:     end,
+		DNSNames:     l.DNSNames,
+		IPAddresses:  l.IPs,
+		KeyUsage:     x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:  l.usages(),
 	}
 	if l.RSA {
 		template.KeyUsage |= x509.KeyUsageKeyEncipherment
@@ -205,7 +216,8 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) stri
 		return "the old one is not signed by the current authority"
 	}
 	// A certificate that ends with its authority cannot get a later date.
-	if remaining := cert.NotAfter.Sub(now); remaining < cert.NotAfter.Sub(cert.NotBefore)/3 && cert.NotAfter.Before(a.cert.NotAfter) {
+	if remaining := cert.NotAfter.Sub(now); remaining < cert.NotAfter.Sub(cert.NotBefore)/3 &&
+		cert.NotAfter.Before(a.cert.NotAfter) {
 		return fmt.Sprintf("the old one expires on %s", humanize.RFC3339(cert.NotAfter))
 	}
 	// A user's authority can have much less time left than a certificate's usual validity.

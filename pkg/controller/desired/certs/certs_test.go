@@ -27,7 +27,14 @@ func TestAnIssuedCertificateIsAcceptedForItsNamesByWhoTrustsTheAuthority(t *test
 	t.Parallel()
 	a := authority(t)
 	for _, rsa := range []bool{true, false} {
-		l := Leaf{CommonName: "shop-0", DNSNames: []string{"shop-0.shop.sales.svc"}, Server: true, Client: true, RSA: rsa, Validity: ServerValidity}
+		l := Leaf{
+			CommonName: "shop-0",
+			DNSNames:   []string{"shop-0.shop.sales.svc"},
+			Server:     true,
+			Client:     true,
+			RSA:        rsa,
+			Validity:   ServerValidity,
+		}
 		cert, key, err := a.Issue(l, start)
 		if err != nil {
 			t.Fatal(err)
@@ -126,7 +133,12 @@ func TestAServersCertificateIsOfTheKindThatSQLServerIsKnownToTake(t *testing.T) 
 	t.Parallel()
 	a := authority(t)
 	long := strings.Repeat("n", 50)
-	cert, _, err := a.Issue(Leaf{CommonName: CommonName("shop-0.shop."+long+".svc", "shop-0"), Server: true, RSA: true, Validity: ServerValidity}, start)
+	cert, _, err := a.Issue(Leaf{
+		CommonName: CommonName("shop-0.shop."+long+".svc", "shop-0"),
+		Server:     true,
+		RSA:        true,
+		Validity:   ServerValidity,
+	}, start)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,15 +13,16 @@ import (
 // AuthorityPrefix begins the common name of every authority that the operator creates.
 const AuthorityPrefix = "kubectl-mssql "
 
-// NeedsExtension reports whether the authority would expire before a TDS certificate that is issued now. That leaves clients five
-// years to fetch the next one. An authority that a user has put in its place is never extended.
+// NeedsExtension reports whether the authority would expire before a TDS certificate that is issued now. That leaves
+// clients five years to fetch the next one. An authority that a user has put in its place is never extended.
 func (a *Authority) NeedsExtension(now time.Time) bool {
-	ours := strings.HasPrefix(a.cert.Subject.CommonName, AuthorityPrefix) && bytes.Equal(a.cert.RawIssuer, a.cert.RawSubject)
+	ours := strings.HasPrefix(a.cert.Subject.CommonName, AuthorityPrefix) &&
+		bytes.Equal(a.cert.RawIssuer, a.cert.RawSubject)
 	return ours && a.cert.NotAfter.Sub(now) < ServerValidity
 }
 
-// Extend issues the authority's certificate again with a later expiry. Key, name and key identifier stay, so that the old
-// certificate and the new one both verify every leaf, whenever it was issued.
+// Extend issues the authority's certificate again with a later expiry. Key, name and key identifier stay, so that the
+// old certificate and the new one both verify every leaf, whenever it was issued.
 func (a *Authority) Extend(now time.Time) (*Authority, error) {
 	serial, err := newSerial()
 	if err != nil {
@@ -38,5 +39,9 @@ func (a *Authority) Extend(now time.Time) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the authority: %w", err)
 	}
-	return &Authority{cert: cert, key: a.key, pem: bytes.TrimSpace(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))}, nil
+	return &Authority{
+		cert: cert,
+		key:  a.key,
+		pem:  bytes.TrimSpace(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})),
+	}, nil
 }

@@ -29,7 +29,9 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ParseAuthority(longer.PEM(), keyPEM); err != nil || !longer.Since().Equal(old.Since()) || longer.NeedsExtension(year(9.9)) {
+	if _, err := ParseAuthority(longer.PEM(), keyPEM); err != nil ||
+		!longer.Since().Equal(old.Since()) ||
+		longer.NeedsExtension(year(9.9)) {
 		t.Errorf("%v, since %s, until %s", err, longer.Since(), longer.NotAfter())
 	}
 	leaf := Leaf{CommonName: "demo-0", DNSNames: []string{"demo-0"}, Server: true, Validity: ServerValidity}
@@ -60,7 +62,8 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			verify := exec.CommandContext(t.Context(), "openssl", "verify", "-x509_strict", "-attime", strconv.FormatInt(c.at.Unix(), 10), "-CAfile", "ca.crt", "tls.crt")
+			verify := exec.CommandContext(t.Context(), "openssl", "verify", "-x509_strict", "-attime",
+				strconv.FormatInt(c.at.Unix(), 10), "-CAfile", "ca.crt", "tls.crt")
 			verify.Dir = dir
 			if out, err := verify.CombinedOutput(); (err == nil) != c.valid {
 				t.Errorf("openssl: %v: %s", err, out)

@@ -44,6 +44,8 @@ func (m *memo[V]) of(a, b []byte, compute func() (V, error)) (V, error) {
 
 // SignedBy reports whether the authority has signed the certificate. It does not look at dates.
 func SignedBy(cert, authority *x509.Certificate) bool {
-	_, err := knownSignatures.of(cert.Raw, authority.Raw, func() (struct{}, error) { return struct{}{}, cert.CheckSignatureFrom(authority) })
+	_, err := knownSignatures.of(cert.Raw, authority.Raw, func() (struct{}, error) {
+		return struct{}{}, cert.CheckSignatureFrom(authority)
+	})
 	return err == nil
 }

@@ -12,8 +12,15 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 		a, b     string
 		computes bool
 	}{
-		{a: "ab", b: "c", computes: true}, {a: "ab", b: "c", computes: false}, {a: "a", b: "bc", computes: true}, {a: "ab", b: "d", computes: true}, {a: "a", b: "bc", computes: false},
-		{a: "fails", b: "", computes: true}, {a: "fails", b: "", computes: true}, {a: "full", b: "", computes: true}, {a: "ab", b: "c", computes: true},
+		{a: "ab", b: "c", computes: true},
+		{a: "ab", b: "c", computes: false},
+		{a: "a", b: "bc", computes: true},
+		{a: "ab", b: "d", computes: true},
+		{a: "a", b: "bc", computes: false},
+		{a: "fails", b: "", computes: true},
+		{a: "fails", b: "", computes: true},
+		{a: "full", b: "", computes: true},
+		{a: "ab", b: "c", computes: true},
 	} {
 		computed := false
 		got, err := m.of([]byte(step.a), []byte(step.b), func() (string, error) {
@@ -23,7 +30,9 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 			}
 			return step.a + "/" + step.b, nil
 		})
-		if computed != step.computes || (err != nil) != (step.a == "fails") || (err == nil && got != step.a+"/"+step.b) {
+		if computed != step.computes ||
+			(err != nil) != (step.a == "fails") ||
+			(err == nil && got != step.a+"/"+step.b) {
 			t.Errorf("step %d: %q, %v, computed %v", i, got, err, computed)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// OwnValidity is the shortest lifetime allowed for a user's certificate. Each renewal restarts SQL Server, and that must not
-// happen more than about once a month.
+// OwnValidity is the shortest lifetime allowed for a user's certificate. Each renewal restarts SQL Server, and that
+// must not happen more than about once a month.
 const OwnValidity = 60 * day
 
 // Own is a certificate for SQL Server that a user provides.
@@ -26,8 +26,8 @@ type Own struct {
 	Anchors []byte
 }
 
-// ReadOwn validates the PEM contents of a Secret of type kubernetes.io/tls: the chain, the key and the roots. The certificate
-// must be valid for the given names, which clients and the operator use. An error says what to correct.
+// ReadOwn validates the PEM contents of a Secret of type kubernetes.io/tls: the chain, the key and the roots. The
+// certificate must be valid for the given names, which clients and the operator use. An error says what to correct.
 func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, error) {
 	all, above, pair, err := readPair(chain, key, roots)
 	if err != nil {
@@ -44,7 +44,8 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		return nil, err
 	}
 	if missing := missingNames(leaf, names); len(missing) > 0 {
-		return nil, fmt.Errorf("the certificate lacks the names %s. A wildcard can cover several", strings.Join(missing, ", "))
+		return nil, fmt.Errorf("the certificate lacks the names %s. A wildcard can cover several",
+			strings.Join(missing, ", "))
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
 	if err != nil {
@@ -67,7 +68,8 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 
 func checkLifetime(cert *x509.Certificate) error {
 	if life := cert.NotAfter.Sub(cert.NotBefore); life < OwnValidity {
-		return fmt.Errorf("the certificate is valid for %s, but SQL Server reads a renewed one only when it restarts. Use one that is valid for at least %s",
+		return fmt.Errorf("the certificate is valid for %s, but SQL Server reads a renewed one only when it "+
+			"restarts. Use one that is valid for at least %s",
 			humanize.Age(life), humanize.Age(OwnValidity))
 	}
 	return nil
@@ -86,7 +88,8 @@ func verify(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([
 	chains, err := leaf.Verify(o)
 	var unknown x509.UnknownAuthorityError
 	if errors.As(err, &unknown) {
-		return nil, fmt.Errorf("a certificate between %q and its root is missing. Add the intermediate certificates to tls.crt and the root to ca.crt", leaf.Subject.CommonName)
+		return nil, fmt.Errorf("a certificate between %q and its root is missing. "+
+			"Add the intermediate certificates to tls.crt and the root to ca.crt", leaf.Subject.CommonName)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the certificate is not valid: %w", err)

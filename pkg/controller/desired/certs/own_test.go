@@ -33,11 +33,22 @@ func newCompany(t *testing.T) company {
 }
 
 // sign uses one key for all, which is enough to tell chains apart.
-func (c company) sign(name string, parent *x509.Certificate, life time.Duration, ca bool, names ...string) *x509.Certificate {
+func (c company) sign(
+	name string,
+	parent *x509.Certificate,
+	life time.Duration,
+	ca bool,
+	names ...string,
+) *x509.Certificate {
 	c.t.Helper()
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(int64(len(name))), Subject: pkix.Name{CommonName: name}, DNSNames: names,
-		NotBefore: start.Add(-day), NotAfter: start.Add(life - day), IsCA: ca, BasicConstraintsValid: true,
+		SerialNumber:          big.NewInt(int64(len(name))),
+		Subject:               pkix.Name{CommonName: name},
+		DNSNames:              names,
+		NotBefore:             start.Add(-day),
+		NotAfter:              start.Add(life - day),
+		IsCA:                  ca,
+		BasicConstraintsValid: true,
 	}
 	if parent == nil {
 		parent = template
@@ -80,19 +91,64 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 		chain, key, roots []byte
 		want              string
 	}{
-		"complete":                  {chain: text(good, c.intermediate), key: key, roots: text(c.root), want: ""},
-		"all in one file":           {chain: text(good, c.intermediate, c.root), key: key, roots: nil, want: ""},
-		"no intermediate":           {chain: text(good), key: key, roots: text(c.root), want: "intermediate certificates to tls.crt"},
-		"no root":                   {chain: text(good, c.intermediate), key: key, roots: nil, want: "the root to ca.crt"},
-		"another key":               {chain: text(good, c.intermediate), key: otherKey, roots: text(c.root), want: "tls.key does not fit tls.crt"},
-		"no key":                    {chain: text(good, c.intermediate), key: nil, roots: text(c.root), want: "tls.key"},
-		"no certificate":            {chain: nil, key: key, roots: text(c.root), want: "tls.crt has no certificate"},
-		"no PEM":                    {chain: []byte("x"), key: key, roots: text(c.root), want: "tls.crt: certificate 1 is not PEM"},
-		"an elliptic curve":         {chain: ecCert, key: ecKey, roots: a.PEM(), want: "RSA"},
-		"too short a life":          {chain: text(c.sign("short", c.root, 59*day, false, names...)), key: key, roots: text(c.root), want: "valid for 59d"},
-		"expired":                   {chain: text(c.sign("old", c.root, 60*day, false, names...)), key: key, roots: text(c.root), want: "not valid"},
-		"a name is missing":         {chain: text(c.sign("few", c.root, 90*day, false, names[1:]...)), key: key, roots: text(c.root), want: "lacks the names shop-0.shop.sales.svc."},
-		"self-signed, no authority": {chain: text(c.sign("self", nil, 90*day, false, names...)), key: key, roots: nil, want: ""},
+		"complete":        {chain: text(good, c.intermediate), key: key, roots: text(c.root), want: ""},
+		"all in one file": {chain: text(good, c.intermediate, c.root), key: key, roots: nil, want: ""},
+		"no intermediate": {
+			chain: text(good),
+			key:   key,
+			roots: text(c.root),
+			want:  "intermediate certificates to tls.crt",
+		},
+		"no root": {
+			chain: text(good, c.intermediate),
+			key:   key,
+			roots: nil,
+			want:  "the root to ca.crt",
+		},
+		"another key": {
+			chain: text(good, c.intermediate),
+			key:   otherKey,
+			roots: text(c.root),
+			want:  "tls.key does not fit tls.crt",
+		},
+		"no key": {
+			chain: text(good, c.intermediate),
+			key:   nil,
+			roots: text(c.root),
+			want:  "tls.key",
+		},
+		"no certificate": {chain: nil, key: key, roots: text(c.root), want: "tls.crt has no certificate"},
+		"no PEM": {
+			chain: []byte("x"),
+			key:   key,
+			roots: text(c.root),
+			want:  "tls.crt: certificate 1 is not PEM",
+		},
+		"an elliptic curve": {chain: ecCert, key: ecKey, roots: a.PEM(), want: "RSA"},
+		"too short a life": {
+			chain: text(c.sign("short", c.root, 59*day, false, names...)),
+			key:   key,
+			roots: text(c.root),
+			want:  "valid for 59d",
+		},
+		"expired": {
+			chain: text(c.sign("old", c.root, 60*day, false, names...)),
+			key:   key,
+			roots: text(c.root),
+			want:  "not valid",
+		},
+		"a name is missing": {
+			chain: text(c.sign("few", c.root, 90*day, false, names[1:]...)),
+			key:   key,
+			roots: text(c.root),
+			want:  "lacks the names shop-0.shop.sales.svc.",
+		},
+		"self-signed, no authority": {
+			chain: text(c.sign("self", nil, 90*day, false, names...)),
+			key:   key,
+			roots: nil,
+			want:  "",
+		},
 	} {
 		now := start
 		if name == "expired" {
@@ -121,7 +177,11 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		// Clients see the leaf alone.
-		if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now, DNSName: "sql.example.com"}); err != nil {
+		if _, err := leaf.Verify(x509.VerifyOptions{
+			Roots:       roots,
+			CurrentTime: now,
+			DNSName:     "sql.example.com",
+		}); err != nil {
 			t.Errorf("%s: clients cannot verify it: %v", name, err)
 		}
 		if bytes.Count(own.Cert, []byte("BEGIN")) != 1 {

@@ -10,8 +10,8 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// TrustStore returns a PKCS #12 trust store for Java with the certificates of a bundle. It has no password, because it holds no
-// secret. The same certificates always give the same bytes.
+// TrustStore returns a PKCS #12 trust store for Java with the certificates of a bundle. It has no password, because it
+// holds no secret. The same certificates always give the same bytes.
 func TrustStore(bundle []byte) ([]byte, error) {
 	all, err := ParseBundle(bundle)
 	if err != nil {

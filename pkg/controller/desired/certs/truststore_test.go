@@ -47,7 +47,9 @@ func TestTrustStoresHoldTheAuthorities(t *testing.T) {
 	if err := os.WriteFile(file, store, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.CommandContext(t.Context(), keytool, "-J-Duser.language=en", "-list", "-keystore", file, "-storetype", "PKCS12").CombinedOutput()
+	out, err := exec.CommandContext(
+		t.Context(), keytool, "-J-Duser.language=en", "-list", "-keystore", file, "-storetype", "PKCS12",
+	).CombinedOutput()
 	if err != nil || strings.Count(string(out), "trustedCertEntry") != 2 {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -28,8 +28,8 @@ type UsersAuthority struct {
 	chain []*x509.Certificate
 }
 
-// ReadAuthority validates the PEM contents of a Secret as cert-manager writes it for a CA: the chain, the key and the roots. An
-// error says what to correct.
+// ReadAuthority validates the PEM contents of a Secret as cert-manager writes it for a CA: the chain, the key and the
+// roots. An error says what to correct.
 func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, error) {
 	all, above, pair, err := readPair(chain, key, roots)
 	if err != nil {
@@ -43,13 +43,17 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 	case *ecdsa.PrivateKey:
 		signer = k
 	default:
-		return nil, errors.New("the key is neither RSA nor ECDSA, so clients of SQL Server cannot verify its signatures")
+		return nil, errors.New(
+			"the key is neither RSA nor ECDSA, so clients of SQL Server cannot verify its signatures",
+		)
 	}
 	switch {
 	case !cert.IsCA || (cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0):
-		return nil, errors.New("the certificate is not that of a CA. With cert-manager, set isCA: true; for a server's certificate, use spec.tls.secretName")
+		return nil, errors.New("the certificate is not that of a CA. With cert-manager, set isCA: true; " +
+			"for a server's certificate, use spec.tls.secretName")
 	case now.After(cert.NotAfter):
-		return nil, fmt.Errorf("the certificate expired on %s. Put a renewed one into the Secret", humanize.RFC3339(cert.NotAfter))
+		return nil, fmt.Errorf("the certificate expired on %s. Put a renewed one into the Secret",
+			humanize.RFC3339(cert.NotAfter))
 	}
 	if err := checkLifetime(cert); err != nil {
 		return nil, err
@@ -63,7 +67,10 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 			return nil, fmt.Errorf("the path length of %q allows no further CA below it", c.Subject.CommonName)
 		}
 	}
-	return &UsersAuthority{Authority: &Authority{cert: cert, key: signer, unit: []string{issuedUnit}}, chain: verified}, nil
+	return &UsersAuthority{
+		Authority: &Authority{cert: cert, key: signer, unit: []string{issuedUnit}},
+		chain:     verified,
+	}, nil
 }
 
 // readPair parses the three keys of a Secret of type kubernetes.io/tls. all has at least one certificate.
@@ -102,7 +109,8 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 // encryptedKey matches the headers of a key with a password, in PKCS #8 and in the older form of OpenSSL.
 var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
 
-// Anchors returns the certificates from the authority to its root. Clients need all, because SQL Server sends only its own.
+// Anchors returns the certificates from the authority to its root. Clients need all, because SQL Server
+// sends only its own.
 func (a *UsersAuthority) Anchors() []byte {
 	var text []byte
 	for _, c := range a.chain {
@@ -116,14 +124,16 @@ func (a *UsersAuthority) Expires() time.Time {
 	return slices.MinFunc(a.chain, func(x, y *x509.Certificate) int { return x.NotAfter.Compare(y.NotAfter) }).NotAfter
 }
 
-// Permits reports whether the name constraints of the chain allow a DNS name. One name that they do not makes a certificate invalid.
+// Permits reports whether the name constraints of the chain allow a DNS name. One name that they do not
+// makes a certificate invalid.
 func (a *UsersAuthority) Permits(name string) bool {
 	within := func(domain string) bool {
 		domain = strings.ToLower(domain)
 		return domain == "" || name == domain || strings.HasSuffix(name, "."+strings.TrimPrefix(domain, "."))
 	}
 	return !slices.ContainsFunc(a.chain, func(c *x509.Certificate) bool {
-		return (len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)) || slices.ContainsFunc(c.ExcludedDNSDomains, within)
+		return (len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)) ||
+			slices.ContainsFunc(c.ExcludedDNSDomains, within)
 	})
 }
 

@@ -23,7 +23,8 @@ import (
 var errNameTaken = errors.New("the name is already in use")
 
 // applyChanges brings an object into the desired state with server-side apply, and reports whether it had to write. An
-// unchanged object costs only a cache read. Changes by others to the operator's fields are reverted; other fields are kept.
+// unchanged object costs only a cache read. Changes by others to the operator's fields are reverted;
+// other fields are kept.
 func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
 	want, _, err := desired.Applicable(obj)
 	if err != nil {
@@ -48,7 +49,9 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 		}
 	}
 	result := want.DeepCopy()
-	err = s.Apply(ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(FieldManager), client.ForceOwnership)
+	err = s.Apply(
+		ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(FieldManager), client.ForceOwnership,
+	)
 	if err != nil {
 		return false, fmt.Errorf("apply %s: %w", what, err)
 	}
@@ -72,8 +75,9 @@ func (s *Client) live(obj client.Object) (client.Object, error) {
 	return live, nil
 }
 
-// sameOwner returns errNameTaken unless the live object belongs to the resource, so that a user's Service of the same name is
-// never taken over. An object that has no owner but has the resource's labels, as after a restore from a backup, is adopted.
+// sameOwner returns errNameTaken unless the live object belongs to the resource, so that a user's Service
+// of the same name is never taken over. An object that has no owner but has the resource's labels, as
+// after a restore from a backup, is adopted.
 func sameOwner(want, live client.Object) error {
 	wanted := metav1.GetControllerOf(want)
 	if wanted == nil {
@@ -87,14 +91,16 @@ func sameOwner(want, live client.Object) error {
 		return fmt.Errorf("%w by an object of %s %s", errNameTaken, have.Kind, have.Name)
 	}
 	l := live.GetLabels()
-	if l[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && l[v1alpha1.LabelInstance] == want.GetLabels()[v1alpha1.LabelInstance] {
+	if l[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
+		l[v1alpha1.LabelInstance] == want.GetLabels()[v1alpha1.LabelInstance] {
 		return nil
 	}
 	return fmt.Errorf("%w by an object that the operator did not create", errNameTaken)
 }
 
 // atRest reports whether an apply would change nothing. An object can differ permanently from what was applied, because
-// admission has changed it or a user has extended one of its lists. Such an object is applied once after each of its changes.
+// admission has changed it or a user has extended one of its lists. Such an object is applied once after
+// each of its changes.
 func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) bool {
 	// The digest also detects fields that were removed from the spec.
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
@@ -121,8 +127,8 @@ func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 	return true
 }
 
-// subset reports whether the JSON value have contains want. Objects may have additional members, such as defaults. Selectors
-// and lists may not, because one more label or rule changes their meaning.
+// subset reports whether the JSON value have contains want. Objects may have additional members, such as defaults.
+// Selectors and lists may not, because one more label or rule changes their meaning.
 func subset(want, have any) bool {
 	switch w := want.(type) {
 	case nil:
@@ -142,16 +148,22 @@ func subset(want, have any) bool {
 	return want == have
 }
 
-// WriteMetadata patches the labels and annotations that differ between before and after, if the object has not changed since it
-// was read. If the resource is paused or the patch fails, after gets its old metadata back. A failure other than a conflict or
-// a missing object becomes a problem in the scope; it does not block the creation of pods.
+// WriteMetadata patches the labels and annotations that differ between before and after, if the object has not changed
+// since it was read. If the resource is paused or the patch fails, after gets its old metadata back. A failure other
+// than a conflict or a missing object becomes a problem in the scope; it does not block the creation of pods.
 func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
-	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) && equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
+	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) &&
+		equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
 		return
 	}
 	var err error
 	if !sc.Paused {
-		if err = s.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager)); err == nil {
+		if err = s.Patch(
+			ctx,
+			after,
+			client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
+			client.FieldOwner(FieldManager),
+		); err == nil {
 			return
 		}
 		sc.Requeue(scope.AfterWrite)
@@ -159,25 +171,31 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 	after.SetLabels(before.GetLabels())
 	after.SetAnnotations(before.GetAnnotations())
 	if err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err)})
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonControllerError,
+			Message: fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err),
+		})
 	}
 }
 
-// ApplyOrRefuse applies an object that pods need. If another owner has an object of that name, it records a problem that blocks
-// the creation of pods, and returns nil.
+// ApplyOrRefuse applies an object that pods need. If another owner has an object of that name, it records a problem
+// that blocks the creation of pods, and returns nil.
 func (s *Client) ApplyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
 	return s.ApplyOrReport(ctx, sc, obj, true)
 }
 
-// ApplyOrReport applies an object. If another owner has an object of that name, it records a problem and returns nil. That
-// problem blocks the creation of pods only if needed is true.
+// ApplyOrReport applies an object. If another owner has an object of that name, it records a problem and returns nil.
+// That problem blocks the creation of pods only if needed is true.
 func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
 	_, err := s.applyChanges(ctx, obj)
 	if !errors.Is(err, errNameTaken) {
 		return err
 	}
 	sc.Fatal = sc.Fatal || needed
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Message: err.Error() + ". Delete that object, or choose another name"})
+	sc.AddProblem(scope.Problem{
+		Reason:  v1alpha1.ReasonNameTaken,
+		Message: err.Error() + ". Delete that object, or choose another name",
+	})
 	sc.Requeue(scope.InputRecheck)
 	return nil
 }
@@ -191,9 +209,11 @@ func (s *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, err
 	return true, err
 }
 
-// Rejected reports whether the API server, a quota or an admission policy has refused a request, so that a person must act and
-// a retry does not help. Admission webhooks use various status codes, so their message is matched too.
+// Rejected reports whether the API server, a quota or an admission policy has refused a request, so that a person must
+// act and a retry does not help. Admission webhooks use various status codes, so their message is matched too.
 func Rejected(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) ||
-		(err != nil && strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request"))
+		(err != nil &&
+			strings.Contains(err.Error(), "admission webhook") &&
+			strings.Contains(err.Error(), "denied the request"))
 }

@@ -26,12 +26,12 @@ const FieldManager = "kubectl-mssql-controller"
 // "kubectl", because Flux removes the fields of such managers from the objects that it applies.
 const GuestManager = "mssql-operator"
 
-// Client is the access to the cluster that the reconcilers of groups and instances share. The embedded client reads from the
-// cache. It is safe for concurrent use.
+// Client is the access to the cluster that the reconcilers of groups and instances share. The embedded client reads
+// from the cache. It is safe for concurrent use.
 type Client struct {
 	client.Client
-	// Live reads from the API server directly. Use it for objects that are not cached (Secrets of users, volumes, storage
-	// classes) and wherever a stale result would do harm.
+	// Live reads from the API server directly. Use it for objects that are not cached (Secrets of users, volumes,
+	// storage classes) and wherever a stale result would do harm.
 	Live     client.Reader
 	Scheme   *runtime.Scheme
 	Recorder events.EventRecorder
@@ -41,13 +41,13 @@ type Client struct {
 
 	// definitions is nil until Register has run.
 	definitions *definitions
-	// settled maps the UID of an object that still differed from the desired state right after an apply to its resourceVersion
-	// at that time.
+	// settled maps the UID of an object that still differed from the desired state right after an apply to its
+	// resourceVersion at that time.
 	settled sync.Map
 }
 
-// Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with the
-// operator's label.
+// Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with
+// the operator's label.
 func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
 	err := s.Get(ctx, key, obj)
 	if apierrors.IsNotFound(err) {
@@ -80,8 +80,8 @@ func (w endsWatcher) Start(ctx context.Context) error {
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (endsWatcher) NeedLeaderElection() bool { return false }
 
-// endsWatcher records deleted pods in workload.Ends. It also runs in processes that are not the leader, so that a pod that
-// terminates during a change of leader is not missed.
+// endsWatcher records deleted pods in workload.Ends. It also runs in processes that are not the leader, so that a pod
+// that terminates during a change of leader is not missed.
 type endsWatcher struct {
 	cache cache.Cache
 	ends  *workload.Ends
@@ -98,7 +98,9 @@ func IgnoreCanceled(ctx context.Context, err error) error {
 // Register adds the background work of the client to the manager: it records how pods ended, and compares the CRDs with
 // this build. Call it once, before the reconcilers are set up.
 func (s *Client) Register(mgr ctrl.Manager) error {
-	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1.Pod{}, nodeNameField, nodeName); err != nil {
+	if err := mgr.GetFieldIndexer().IndexField(
+		context.Background(), &corev1.Pod{}, nodeNameField, nodeName,
+	); err != nil {
 		return fmt.Errorf("index the pods by node: %w", err)
 	}
 	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {

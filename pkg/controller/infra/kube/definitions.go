@@ -22,13 +22,14 @@ import (
 const (
 	// definitionsAgain is how often the served schema is read. It changes only when the CRDs are installed or upgraded.
 	definitionsAgain = time.Hour
-	// definitionsPatience is the deadline for reading the schema, and so the longest time that the first passes wait for it.
+	// definitionsPatience is the deadline for reading the schema, and so the longest time that the first
+	// passes wait for it.
 	definitionsPatience = 2 * time.Second
 )
 
-// definitions detects CRDs that are older than this build, with which the API server drops the fields that they lack. It reads
-// the published OpenAPI schema, which every account may read, because the operator has no right to read CRDs. A failed read is
-// not an error: the previous result stays.
+// definitions detects CRDs that are older than this build, with which the API server drops the fields that they lack.
+// It reads the published OpenAPI schema, which every account may read, because the operator has no right to read CRDs.
+// A failed read is not an error: the previous result stays.
 type definitions struct {
 	read   func(ctx context.Context) ([]byte, error)
 	looked chan struct{}
@@ -50,7 +51,9 @@ func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context
 		return nil, fmt.Errorf("create a client for the published schema: %w", err)
 	}
 	return func(ctx context.Context) ([]byte, error) {
-		return d.RESTClient().Get().AbsPath("/openapi/v3/apis", v1alpha1.GroupVersion.Group, v1alpha1.GroupVersion.Version).
+		return d.RESTClient().Get().AbsPath(
+			"/openapi/v3/apis", v1alpha1.GroupVersion.Group, v1alpha1.GroupVersion.Version,
+		).
 			SetHeader("Accept", "application/json").Do(ctx).Raw()
 	}, nil
 }
@@ -61,7 +64,8 @@ func (d *definitions) Start(ctx context.Context) error {
 	return nil
 }
 
-// NeedLeaderElection returns false, so that a new leader already has the result. It implements manager.LeaderElectionRunnable.
+// NeedLeaderElection returns false, so that a new leader already has the result. It implements
+// manager.LeaderElectionRunnable.
 func (d *definitions) NeedLeaderElection() bool { return false }
 
 func (d *definitions) look(ctx context.Context) {
@@ -82,8 +86,8 @@ func (d *definitions) look(ctx context.Context) {
 	d.missing = missing
 }
 
-// MissingByKind returns, for each of the operator's kinds in an OpenAPI v3 document, the fields of this build that the document
-// lacks.
+// MissingByKind returns, for each of the operator's kinds in an OpenAPI v3 document, the fields of this
+// build that the document lacks.
 func MissingByKind(text []byte) (map[string][]string, error) {
 	var doc struct {
 		Components struct {

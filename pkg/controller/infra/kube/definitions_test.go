@@ -73,7 +73,10 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	}
 	text = published(t, "properties", "status", "properties", "conditions")
 	c := now()
-	if c == nil || c.Status != metav1.ConditionTrue || c.Reason != v1alpha1.ReasonDefinitionOutdated || !strings.Contains(c.Message, "status.conditions") {
+	if c == nil ||
+		c.Status != metav1.ConditionTrue ||
+		c.Reason != v1alpha1.ReasonDefinitionOutdated ||
+		!strings.Contains(c.Message, "status.conditions") {
 		t.Fatalf("the older definition is not told: %+v", c)
 	}
 	failure = errors.New("forbidden")

@@ -15,8 +15,8 @@ func (s *Client) Event(obj client.Object, kind, reason, action, format string, a
 	s.Recorder.Eventf(obj, nil, kind, reason, distinct(action, note), "%s", note)
 }
 
-// distinct appends a hash of the note to an action. The recorder merges events that differ only in their notes, and keeps only
-// the first note.
+// distinct appends a hash of the note to an action. The recorder merges events that differ only in their notes, and
+// keeps only the first note.
 func distinct(action, note string) string {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(note))

@@ -9,10 +9,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 )
 
-// specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status updates,
-// so that the operator's own writes do not trigger a pass.
+// specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status
+// updates, so that the operator's own writes do not trigger a pass.
 func specOrAnnotations() predicate.Predicate {
-	return predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deletionStarted())
+	return predicate.Or(
+		predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deletionStarted(),
+	)
 }
 
 func deletionStarted() predicate.Predicate {
@@ -21,7 +23,8 @@ func deletionStarted() predicate.Predicate {
 	}}
 }
 
-// nodeHealth passes the creation and deletion of a node, and updates that change its workload.NodeView or start or end a drain.
+// nodeHealth passes the creation and deletion of a node, and updates that change its workload.NodeView or
+// start or end a drain.
 func nodeHealth() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return true },
@@ -29,7 +32,10 @@ func nodeHealth() predicate.Predicate {
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			before, ok1 := e.ObjectOld.(*corev1.Node)
 			after, ok2 := e.ObjectNew.(*corev1.Node)
-			return !ok1 || !ok2 || workload.ViewNode(before) != workload.ViewNode(after) || state.Draining(before) != state.Draining(after)
+			return !ok1 ||
+				!ok2 ||
+				workload.ViewNode(before) != workload.ViewNode(after) ||
+				state.Draining(before) != state.Draining(after)
 		},
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}

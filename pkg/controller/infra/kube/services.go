@@ -12,7 +12,9 @@ import (
 // PodsBehind returns the names of the pods in a Service's EndpointSlices. It reads from the API server.
 func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]string, error) {
 	var list discoveryv1.EndpointSliceList
-	if err := s.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{discoveryv1.LabelServiceName: service}); err != nil {
+	if err := s.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{
+		discoveryv1.LabelServiceName: service,
+	}); err != nil {
 		return nil, err
 	}
 	var pods []string

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// workers is the number of concurrent passes for one kind. A pass spends most of its time waiting for servers, and a lost node
-	// can take dozens of primaries with it.
+	// workers is the number of concurrent passes for one kind. A pass spends most of its time waiting for servers, and
+	// a lost node can take dozens of primaries with it.
 	workers = 64
 	// PassLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	PassLimit = 2 * time.Minute
@@ -31,15 +31,19 @@ const (
 	firstRetry, lastRetry = time.Second, 5 * time.Second
 )
 
-// podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that the pass finds that
-// record.
+// podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that
+// the pass finds that record.
 type podHandler struct {
 	handler.EventHandler
 	ends *workload.Ends
 }
 
 // Delete implements handler.EventHandler.
-func (h podHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+func (h podHandler) Delete(
+	ctx context.Context,
+	e event.DeleteEvent,
+	q workqueue.TypedRateLimitingInterface[reconcile.Request],
+) {
 	if pod, ok := e.Object.(*corev1.Pod); ok {
 		h.ends.Vanished(pod)
 	}
@@ -51,12 +55,14 @@ func controllerOptions() controller.Options {
 		MaxConcurrentReconciles: workers,
 		ReconciliationTimeout:   PassLimit,
 		NewQueue:                queues.New,
-		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
+			firstRetry, lastRetry,
+		),
 	}
 }
 
-// Watch returns a controller builder with the watches that groups and instances have in common. The caller adds its own and
-// completes it.
+// Watch returns a controller builder with the watches that groups and instances have in common. The
+// caller adds its own and completes it.
 func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
 	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), kind, handler.OnlyControllerOwner())
 	return ctrl.NewControllerManagedBy(mgr).
@@ -71,7 +77,11 @@ func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, compon
 		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: s.Ends}).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
-		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(s.onNode(component)), builder.WithPredicates(nodeHealth())).
+		Watches(
+			&corev1.Node{},
+			handler.EnqueueRequestsFromMapFunc(s.onNode(component)),
+			builder.WithPredicates(nodeHealth()),
+		).
 		WithOptions(controllerOptions())
 }
 
@@ -82,7 +92,9 @@ func byLabels(component string) handler.MapFunc {
 		if l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy || l[v1alpha1.LabelComponent] != component {
 			return nil
 		}
-		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: l[v1alpha1.LabelInstance]}}}
+		return []reconcile.Request{{
+			NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: l[v1alpha1.LabelInstance]},
+		}}
 	}
 }
 
@@ -96,13 +108,16 @@ func nodeName(o client.Object) []string {
 	return nil
 }
 
-// onNode maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not found; it polls the
-// node instead.
+// onNode maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not found; it
+// polls the node instead.
 func (s *Client) onNode(component string) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		var pods corev1.PodList
 		if err := s.List(ctx, &pods, client.MatchingFields{nodeNameField: o.GetName()}, client.UnsafeDisableDeepCopy,
-			client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelComponent: component}); err != nil {
+			client.MatchingLabels{
+				v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+				v1alpha1.LabelComponent: component,
+			}); err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "list the pods of a node", "node", o.GetName())
 			return nil
 		}

@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	// Duration is how long other controllers respect a renewal. One takes over at once after a clean shutdown, and otherwise
-	// after 7 to 11.4 s: it polls every 1 to 2.2 s, and counts from when it saw the renewal. That is before a silent primary's
-	// write lease has expired in any timing profile (14 s in Fast), so losing the leader's node delays no failover.
+	// Duration is how long other controllers respect a renewal. One takes over at once after a clean
+	// shutdown, and otherwise after 7 to 11.4 s: it polls every 1 to 2.2 s, and counts from when it saw
+	// the renewal. That is before a silent primary's write lease has expired in any timing profile (14 s
+	// in Fast), so losing the leader's node delays no failover.
 	Duration = 7 * time.Second
 	// RetryPeriod is the pause between two requests.
 	RetryPeriod = time.Second
@@ -76,7 +77,11 @@ func (l *Lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) 
 	return l.write(ctx, r, l.Interface.Update)
 }
 
-func (l *Lock) write(ctx context.Context, r resourcelock.LeaderElectionRecord, send func(context.Context, resourcelock.LeaderElectionRecord) error) (err error) {
+func (l *Lock) write(
+	ctx context.Context,
+	r resourcelock.LeaderElectionRecord,
+	send func(context.Context, resourcelock.LeaderElectionRecord) error,
+) (err error) {
 	if l.alive.Err() != nil {
 		return ErrTakenOver // client-go would release the other's lock when it stops
 	}

@@ -40,7 +40,9 @@ func withLock(t *testing.T, test func(t *testing.T, s *stored, l *Lock, renew fu
 	synctest.Test(t, func(t *testing.T) {
 		s := &stored{}
 		l := NewLock(s, clock.RealClock{}, logr.Discard())
-		test(t, s, l, func() error { return l.Update(t.Context(), record{HolderIdentity: "me", LeaseDurationSeconds: 127}) })
+		test(t, s, l, func() error {
+			return l.Update(t.Context(), record{HolderIdentity: "me", LeaseDurationSeconds: 127})
+		})
 	})
 }
 
@@ -60,7 +62,8 @@ func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 			for range 2 { // canceled, then skipped
 				result, err := r.Reconcile(l.Context(), reconcile.Request{})
 				if err != nil || result.RequeueAfter == 0 || passes != term || time.Since(sent) != 6*time.Second {
-					t.Fatalf("term %d: %d passes, ended after %s with %+v, %v", term, passes, time.Since(sent), result, err)
+					t.Fatalf("term %d: %d passes, ended after %s with %+v, %v",
+						term, passes, time.Since(sent), result, err)
 				}
 			}
 		}
@@ -75,7 +78,13 @@ func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
 		for i, step := range []struct {
 			seconds      int
 			stored, held bool
-		}{{seconds: 4, stored: false, held: false}, {seconds: 4, stored: true, held: true}, {seconds: 10, stored: true, held: false}, {seconds: 0, stored: true, held: true}, {seconds: 60, stored: false, held: true}} {
+		}{
+			{seconds: 4, stored: false, held: false},
+			{seconds: 4, stored: true, held: true},
+			{seconds: 10, stored: true, held: false},
+			{seconds: 0, stored: true, held: true},
+			{seconds: 60, stored: false, held: true},
+		} {
 			s.takes = time.Duration(step.seconds) * time.Second
 			if err := renew(); (err == nil) != step.stored || InDoubt(l.Context()) == step.held {
 				t.Errorf("step %d: %v, in doubt %t", i, err, InDoubt(l.Context()))

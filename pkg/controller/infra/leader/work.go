@@ -8,8 +8,8 @@ import (
 
 type lockKey struct{}
 
-// Context returns the context from which those of all reconcilers must descend. Under any other, there is no election, and
-// the lock counts as held.
+// Context returns the context from which those of all reconcilers must descend. Under any other, there is no election,
+// and the lock counts as held.
 func (l *Lock) Context() context.Context {
 	return context.WithValue(context.Background(), lockKey{}, l)
 }

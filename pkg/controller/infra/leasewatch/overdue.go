@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The leader looks for overdue renewals when the next one can be so, within these bounds. The longer one is for groups that
-// become unattended meanwhile: a renewal is overdue a second after it was due.
+// The leader looks for overdue renewals when the next one can be so, within these bounds. The longer one is for groups
+// that become unattended meanwhile: a renewal is overdue a second after it was due.
 const shortestPause, longestPause = 250 * time.Millisecond, time.Second
 
 // Alarm wakes groups that get no passes when their Lease is not renewed.
@@ -65,11 +65,14 @@ func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause 
 	return out, max(pause, shortestPause)
 }
 
-// confirm reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that fails wakes no
-// group: while the API server is unavailable, every Lease is overdue, and no pass could act.
+// confirm reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that fails
+// wakes no group: while the API server is unavailable, every Lease is overdue, and no pass could act.
 func (w *Watcher) confirm(ctx context.Context, key ag.Key) error {
 	live, since := &coordinationv1.Lease{}, w.unchangedFor(key)
-	switch err := w.alarm.Live.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: v1alpha1.LeaseName(key.Name)}, live); {
+	switch err := w.alarm.Live.Get(ctx, client.ObjectKey{
+		Namespace: key.Namespace,
+		Name:      v1alpha1.LeaseName(key.Name),
+	}, live); {
 	case apierrors.IsNotFound(err):
 	case err != nil:
 		return err

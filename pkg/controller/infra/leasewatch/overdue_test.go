@@ -39,20 +39,45 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 		reads   int
 		wakes   []time.Duration
 	}{
-		"the holder has stopped": {resting: true, get: func(t *testing.T, watched time.Time) (*coordinationv1.Lease, error) {
-			return groupLease(t, "shop", "u", watched), nil
-		}, reads: 1, wakes: []time.Duration{overdue}},
-		"only the watch has stopped": {resting: true, get: func(t *testing.T, _ time.Time) (*coordinationv1.Lease, error) {
-			return groupLease(t, "shop", "u", time.Now()), nil
-		}, reads: 3, wakes: nil},
-		"the watch has missed another record": {resting: true, get: func(t *testing.T, _ time.Time) (*coordinationv1.Lease, error) {
-			return groupLease(t, "shop", "other", time.Now()), nil
-		}, reads: 1, wakes: []time.Duration{overdue}},
-		"the watch has missed a deletion": {resting: true, get: func(*testing.T, time.Time) (*coordinationv1.Lease, error) {
-			return nil, apierrors.NewNotFound(coordinationv1.Resource("leases"), "shop-primary")
-		}, reads: 1, wakes: []time.Duration{overdue}},
-		"the API server is down": {resting: true, get: func(*testing.T, time.Time) (*coordinationv1.Lease, error) { return nil, errors.New("down") }, reads: 4, wakes: nil},
-		"the group gets passes":  {resting: false, get: nil, reads: 0, wakes: nil},
+		"the holder has stopped": {
+			resting: true,
+			get: func(t *testing.T, watched time.Time) (*coordinationv1.Lease, error) {
+				return groupLease(t, "shop", "u", watched), nil
+			},
+			reads: 1,
+			wakes: []time.Duration{overdue},
+		},
+		"only the watch has stopped": {
+			resting: true,
+			get: func(t *testing.T, _ time.Time) (*coordinationv1.Lease, error) {
+				return groupLease(t, "shop", "u", time.Now()), nil
+			},
+			reads: 3,
+			wakes: nil,
+		},
+		"the watch has missed another record": {
+			resting: true,
+			get: func(t *testing.T, _ time.Time) (*coordinationv1.Lease, error) {
+				return groupLease(t, "shop", "other", time.Now()), nil
+			},
+			reads: 1,
+			wakes: []time.Duration{overdue},
+		},
+		"the watch has missed a deletion": {
+			resting: true,
+			get: func(*testing.T, time.Time) (*coordinationv1.Lease, error) {
+				return nil, apierrors.NewNotFound(coordinationv1.Resource("leases"), "shop-primary")
+			},
+			reads: 1,
+			wakes: []time.Duration{overdue},
+		},
+		"the API server is down": {
+			resting: true,
+			get:     func(*testing.T, time.Time) (*coordinationv1.Lease, error) { return nil, errors.New("down") },
+			reads:   4,
+			wakes:   nil,
+		},
+		"the group gets passes": {resting: false, get: nil, reads: 0, wakes: nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

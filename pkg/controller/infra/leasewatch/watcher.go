@@ -1,4 +1,5 @@
-// Package leasewatch shows the failover engine the renewals of the groups' Leases, even while this process is not the leader.
+// Package leasewatch shows the failover engine the renewals of the groups' Leases, even while this
+// process is not the leader.
 // In the leader, it wakes a resting group whose Lease is not renewed.
 package leasewatch
 
@@ -32,20 +33,21 @@ type Witness interface {
 const (
 	// lookEvery is how often a Lease that is not renewed is read.
 	lookEvery = 2 * time.Second
-	// unrenewed is how long a Lease must be unchanged before it is read. A primary renews every two seconds by default; with a
-	// longer interval, the reads are unnecessary but harmless.
+	// unrenewed is how long a Lease must be unchanged before it is read. A primary renews every two seconds by default;
+	// with a longer interval, the reads are unnecessary but harmless.
 	unrenewed = 3 * time.Second
 	// lookLimit is the deadline of one read, and looks the number of concurrent reads.
 	lookLimit = 3 * time.Second
 	looks     = 16
 )
 
-// Watcher passes every Lease renewal to the engine as it happens, in every operator process, leader or not. If one node takes
-// down both the primary and the leader, the new leader has therefore already been timing the primary's silence, and the
-// failover does not start its wait from zero.
+// Watcher passes every Lease renewal to the engine as it happens, in every operator process, leader or not. If one node
+// takes down both the primary and the leader, the new leader has therefore already been timing the primary's silence,
+// and the failover does not start its wait from zero.
 //
-// The absence of a watch event proves nothing. So while this process is not the leader, the Watcher also reads the Leases that
-// are not being renewed, as the passes do in the leader. The leader reads those of the groups that get no passes.
+// The absence of a watch event proves nothing. So while this process is not the leader, the Watcher also
+// reads the Leases that are not being renewed, as the passes do in the leader. The leader reads those of
+// the groups that get no passes.
 type Watcher struct {
 	cache   cache.Cache
 	witness Witness
@@ -193,7 +195,9 @@ func readAll(ctx context.Context, keys []ag.Key, read func(context.Context, ag.K
 			ctx, cancel := context.WithTimeout(ctx, lookLimit)
 			defer cancel()
 			if err := read(ctx, key); err != nil {
-				ctrl.LoggerFrom(ctx).V(1).Info("A Lease could not be read", "group", types.NamespacedName(key), "error", err.Error())
+				ctrl.LoggerFrom(ctx).
+					V(1).
+					Info("A Lease could not be read", "group", types.NamespacedName(key), "error", err.Error())
 			}
 		})
 	}

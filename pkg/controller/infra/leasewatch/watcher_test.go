@@ -50,7 +50,10 @@ func (f *fakeWitness) looks() int {
 func groupLease(t *testing.T, group, uid string, renewed time.Time) *coordinationv1.Lease {
 	t.Helper()
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "ns", Name: v1alpha1.LeaseName(group), Labels: map[string]string{v1alpha1.LabelInstance: group}}}
+		Namespace: "ns",
+		Name:      v1alpha1.LeaseName(group),
+		Labels:    map[string]string{v1alpha1.LabelInstance: group},
+	}}
 	a := ag.Authority{AGUID: uid, Epoch: 1, Holder: ag.Run{Replica: group + "-0", PodUID: "p", Nonce: "n"}}
 	if err := state.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)

@@ -8,8 +8,10 @@ import (
 )
 
 func newExpiries() *prometheus.GaugeVec {
-	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "kubectl_mssql_controller_certificate_expiry_timestamp_seconds",
-		Help: "When a certificate in use expires, as a Unix time."}, []string{"namespace", "server", "kind", "name"})
+	return prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "kubectl_mssql_controller_certificate_expiry_timestamp_seconds",
+		Help: "When a certificate in use expires, as a Unix time.",
+	}, []string{"namespace", "server", "kind", "name"})
 }
 
 // ObserveCertificates updates the metric for the certificates of a group or an instance. nil removes it.

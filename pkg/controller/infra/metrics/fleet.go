@@ -11,18 +11,31 @@ type fleet struct {
 
 func newFleet(prefix string) fleet {
 	return fleet{
-		watched: prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "groups_watched",
-			Help: "Availability groups whose last reconciliation by this process has read the servers; 0 while it is not the leader."}),
-		resting: prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "groups_resting",
-			Help: "Availability groups that are healthy, and are only checked for changes between reconciliations."}),
-		waiting: prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "groups_waiting",
-			Help: "Availability groups that wait for their turn to be checked."}),
-		passes: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "passes_total",
-			Help: "Reconciliations of availability groups."}),
-		glances: prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + "glances_total",
-			Help: "Checks of a resting group's replica for changes, by method."}, []string{"by"}),
-		wakes: prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + "wakes_total",
-			Help: "Rests that a check has ended early, by reason."}, []string{"reason"}),
+		watched: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "groups_watched",
+			Help: "Availability groups whose last reconciliation by this process has read the servers; " +
+				"0 while it is not the leader.",
+		}),
+		resting: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "groups_resting",
+			Help: "Availability groups that are healthy, and are only checked for changes between reconciliations.",
+		}),
+		waiting: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "groups_waiting",
+			Help: "Availability groups that wait for their turn to be checked.",
+		}),
+		passes: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "passes_total",
+			Help: "Reconciliations of availability groups.",
+		}),
+		glances: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: prefix + "glances_total",
+			Help: "Checks of a resting group's replica for changes, by method.",
+		}, []string{"by"}),
+		wakes: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: prefix + "wakes_total",
+			Help: "Rests that a check has ended early, by reason.",
+		}, []string{"reason"}),
 	}
 }
 

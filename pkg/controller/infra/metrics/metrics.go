@@ -48,33 +48,60 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: prefix + name, Help: help}, labels)
 	}
 	m := &Metrics{
-		phase:     owned(gauge("group_phase", "1 for the current phase of the availability group.", with("phase"))),
-		primary:   owned(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
-		ready:     gauge("group_ready_replicas", "Replicas whose pod is ready.", group),
-		safe:      gauge("group_safe_targets", "Replicas that can be promoted now without data loss.", group),
-		blocked:   gauge("group_failover_blocked", "1 while clients cannot write and no replica can be promoted.", group),
-		condition: owned(gauge("group_condition", "1 for a condition of the availability group that is True, 0 for one that is False; absent if it is unknown.", with("condition", "reason"))),
-		instance: owned(gauge("instance_condition", "1 for a condition of the standalone instance that is True, 0 for one that is False; absent if it is unknown.",
+		phase:   owned(gauge("group_phase", "1 for the current phase of the availability group.", with("phase"))),
+		primary: owned(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
+		ready:   gauge("group_ready_replicas", "Replicas whose pod is ready.", group),
+		safe:    gauge("group_safe_targets", "Replicas that can be promoted now without data loss.", group),
+		blocked: gauge("group_failover_blocked", "1 while clients cannot write and no replica can be promoted.",
+			group),
+		condition: owned(gauge("group_condition",
+			"1 for a condition of the availability group that is True, 0 for one that is False; "+
+				"absent if it is unknown.", with("condition", "reason"))),
+		instance: owned(gauge("instance_condition",
+			"1 for a condition of the standalone instance that is True, 0 for one that is False; "+
+				"absent if it is unknown.",
 			[]string{"namespace", "name", "condition", "reason"})),
-		backups: gauge("backups_failing", "1 while the backups that the operator must take fail or cannot be checked, otherwise 0; absent if it takes none.",
+		backups: gauge("backups_failing",
+			"1 while the backups that the operator must take fail or cannot be checked, otherwise 0; "+
+				"absent if it takes none.",
 			[]string{"namespace", "name", "kind"}),
-		tested: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "mssql_restore_test_timestamp_seconds",
-			Help: "When the newest restore test with this result ended."}, []string{"namespace", "name", "kind", "result"}),
-		period: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "mssql_restore_test_period_seconds",
-			Help: "Longest time between two scheduled restore tests; absent without a schedule."}, []string{"namespace", "name", "kind"}),
-		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + "role_changes_total",
-			Help: "Role changes seen by this process, by kind and result."}, with("kind", "result")),
-		changed: owned(gauge("role_change_timestamp_seconds", "When the newest role change of this kind and result ended, as a Unix time.", with("kind", "result"))),
-		pass: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: prefix + "pass_duration_seconds",
-			Help: "Duration of one reconciliation of an availability group.", Buckets: prometheus.ExponentialBuckets(0.01, 2, 12)}, group),
-		action: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: prefix + "action_duration_seconds",
-			Help: "Duration of one action on a server, by kind and result.", Buckets: prometheus.ExponentialBuckets(0.01, 2, 12)}, []string{"action", "result"}),
-		unchecked: owned(gauge("database_unchecked", "1 for a database that neither a restore test nor DBCC CHECKDB has covered in 14 days.", []string{"namespace", "server", "database"})),
-		expiries:  owned(newExpiries()),
-		fleet:     newFleet(prefix),
-		seen:      map[types.NamespacedName]time.Time{},
+		tested: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "mssql_restore_test_timestamp_seconds",
+			Help: "When the newest restore test with this result ended.",
+		}, []string{
+			"namespace", "name", "kind", "result",
+		}),
+		period: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "mssql_restore_test_period_seconds",
+			Help: "Longest time between two scheduled restore tests; absent without a schedule.",
+		},
+			[]string{"namespace", "name", "kind"}),
+		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: prefix + "role_changes_total",
+			Help: "Role changes seen by this process, by kind and result.",
+		}, with("kind", "result")),
+		changed: owned(gauge("role_change_timestamp_seconds",
+			"When the newest role change of this kind and result ended, as a Unix time.", with("kind", "result"))),
+		pass: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name:    prefix + "pass_duration_seconds",
+			Help:    "Duration of one reconciliation of an availability group.",
+			Buckets: prometheus.ExponentialBuckets(0.01, 2, 12),
+		}, group),
+		action: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name:    prefix + "action_duration_seconds",
+			Help:    "Duration of one action on a server, by kind and result.",
+			Buckets: prometheus.ExponentialBuckets(0.01, 2, 12),
+		}, []string{"action", "result"}),
+		unchecked: owned(gauge("database_unchecked",
+			"1 for a database that neither a restore test nor DBCC CHECKDB has covered in 14 days.", []string{
+				"namespace", "server", "database",
+			})),
+		expiries: owned(newExpiries()),
+		fleet:    newFleet(prefix),
+		seen:     map[types.NamespacedName]time.Time{},
 	}
-	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.ready, m.safe, m.blocked, m.condition, m.instance, m.backups, m.tested, m.period, m.expiries, m.unchecked, m.failovers, m.changed, m.pass, m.action) {
+	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.ready, m.safe, m.blocked, m.condition,
+		m.instance, m.backups, m.tested, m.period, m.expiries, m.unchecked, m.failovers, m.changed, m.pass, m.action) {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}
@@ -143,7 +170,8 @@ func known(conditions []metav1.Condition) []series {
 	return all
 }
 
-// ObserveInstance updates the metrics for the conditions of a standalone instance. Pass no conditions for a deleted instance.
+// ObserveInstance updates the metrics for the conditions of a standalone instance. Pass no conditions for
+// a deleted instance.
 func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.Condition) {
 	if m == nil {
 		return
@@ -151,8 +179,8 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 	m.instance.show(key, known(conditions)...)
 }
 
-// count increments the counters for the history entries that are new since the last call. The first call for a group only notes
-// the existing entries.
+// count increments the counters for the history entries that are new since the last call. The first call for a group
+// only notes the existing entries.
 func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -182,7 +210,9 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 		v.show(key)
 	}
 	m.failovers.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "group": key.Name})
-	for _, v := range []*prometheus.MetricVec{m.ready.MetricVec, m.safe.MetricVec, m.blocked.MetricVec, m.pass.MetricVec} {
+	for _, v := range []*prometheus.MetricVec{
+		m.ready.MetricVec, m.safe.MetricVec, m.blocked.MetricVec, m.pass.MetricVec,
+	} {
 		v.DeleteLabelValues(key.Namespace, key.Name)
 	}
 	m.ObserveCertificates(key, nil)

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// ownedGauge is a gauge whose first two labels name a resource. It remembers the series of each resource, because searching the
-// gauge for them takes longer with every other resource.
+// ownedGauge is a gauge whose first two labels name a resource. It remembers the series of each resource, because
+// searching the gauge for them takes longer with every other resource.
 type ownedGauge struct {
 	*prometheus.GaugeVec
 

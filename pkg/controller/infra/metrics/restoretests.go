@@ -10,9 +10,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ObserveRestoreTests updates the metrics for the restore tests of a group or an instance. A nil status removes them, and period is 0
-// without a schedule.
-func (m *Metrics) ObserveRestoreTests(kind string, key types.NamespacedName, s *v1alpha1.RestoreTestStatus, period time.Duration) {
+// ObserveRestoreTests updates the metrics for the restore tests of a group or an instance. A nil status removes them,
+// and period is 0 without a schedule.
+func (m *Metrics) ObserveRestoreTests(
+	kind string,
+	key types.NamespacedName,
+	s *v1alpha1.RestoreTestStatus,
+	period time.Duration,
+) {
 	if m == nil {
 		return
 	}
@@ -25,14 +30,16 @@ func (m *Metrics) ObserveRestoreTests(kind string, key types.NamespacedName, s *
 			ended[r.Result] = float64(r.CompletedAt.Unix())
 		}
 	}
-	for _, result := range []v1alpha1.RestoreTestOutcome{v1alpha1.RestoreTestSucceeded, v1alpha1.RestoreTestFailed, v1alpha1.RestoreTestSkipped} {
+	for _, result := range []v1alpha1.RestoreTestOutcome{
+		v1alpha1.RestoreTestSucceeded, v1alpha1.RestoreTestFailed, v1alpha1.RestoreTestSkipped,
+	} {
 		setOrDelete(m.tested, ended[result], key.Namespace, key.Name, kind, string(result))
 	}
 	setOrDelete(m.period, period.Seconds(), key.Namespace, key.Name, kind)
 }
 
-// ObserveIntegrity updates the metric for the unchecked databases of a group or an instance. nil removes it. The empty name stands
-// for those that are unknown.
+// ObserveIntegrity updates the metric for the unchecked databases of a group or an instance. nil removes it. The empty
+// name stands for those that are unknown.
 func (m *Metrics) ObserveIntegrity(key types.NamespacedName, s *v1alpha1.IntegrityStatus) {
 	if m == nil {
 		return

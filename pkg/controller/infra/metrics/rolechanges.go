@@ -15,12 +15,14 @@ func (m *Metrics) startCounters(key types.NamespacedName) {
 	}
 }
 
-// newestChanges returns the end of the newest role change of each kind and result. A history begins with its newest entry.
+// newestChanges returns the end of the newest role change of each kind and result. A history begins with
+// its newest entry.
 func newestChanges(history []ag.RoleChange) []series {
 	var all []series
 	for _, c := range history {
 		labels := []string{c.Kind, c.Result}
-		if !c.CompletedAt.IsZero() && !slices.ContainsFunc(all, func(s series) bool { return slices.Equal(s.labels, labels) }) {
+		if !c.CompletedAt.IsZero() &&
+			!slices.ContainsFunc(all, func(s series) bool { return slices.Equal(s.labels, labels) }) {
 			all = append(all, series{labels: labels, value: float64(c.CompletedAt.Unix())})
 		}
 	}

@@ -1,5 +1,5 @@
-// Package namespaces tracks the watched namespaces in which the operator has its rights. Deleting a namespace deletes the
-// operator's Role there, and a cache that includes such a namespace never syncs, for any namespace.
+// Package namespaces tracks the watched namespaces in which the operator has its rights. Deleting a namespace deletes
+// the operator's Role there, and a cache that includes such a namespace never syncs, for any namespace.
 package namespaces
 
 import (
@@ -35,8 +35,11 @@ func (w Watch) Served(ctx context.Context) []string {
 	served := w.look(ctx, w.Names)
 	for _, name := range w.Names {
 		if !slices.Contains(served, name) {
-			w.Log.Error(errNoRights, "a watched namespace is left out, and its groups have no failover. If it was created again, repeat the installation "+
-				"with the same options to restore the operator's Role; otherwise remove it from --watch-namespaces", "namespace", name)
+			w.Log.Error(errNoRights,
+				"a watched namespace is left out, and its groups have no failover. If it was created again, "+
+					"repeat the installation "+
+					"with the same options to restore the operator's Role; otherwise remove it from --watch-namespaces",
+				"namespace", name)
 		}
 	}
 	return served
@@ -44,8 +47,9 @@ func (w Watch) Served(ctx context.Context) []string {
 
 var errNoRights = errors.New("the operator may not list availability groups there")
 
-// Changes blocks until the usable namespaces differ from served, and returns true. It returns false when ctx is done. Two
-// consecutive checks must agree, because an API server that has just started can refuse what it allows a moment later.
+// Changes blocks until the usable namespaces differ from served, and returns true. It returns false when
+// ctx is done. Two consecutive checks must agree, because an API server that has just started can refuse
+// what it allows a moment later.
 func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
@@ -55,7 +59,8 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 				continue
 			}
 			if err := w.release(ctx, name); err != nil && ctx.Err() == nil {
-				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out", "namespace", name)
+				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
+					"namespace", name)
 			}
 		}
 		before := differed
@@ -64,7 +69,8 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	}) == nil
 }
 
-// look returns the usable namespaces. A namespace for which the API server gives no clear result keeps its state in was.
+// look returns the usable namespaces. A namespace for which the API server gives no clear result keeps
+// its state in was.
 func (w Watch) look(ctx context.Context, was []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
 		err := w.Client.List(ctx, list("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1))
@@ -72,11 +78,13 @@ func (w Watch) look(ctx context.Context, was []string) []string {
 	})
 }
 
-// release removes the finalizers of databases and logins in a namespace that is being deleted. They would block the deletion,
-// because their reconcilers have lost their rights. Nothing needs to be dropped, because the servers are deleted too.
+// release removes the finalizers of databases and logins in a namespace that is being deleted. They would
+// block the deletion, because their reconcilers have lost their rights. Nothing needs to be dropped,
+// because the servers are deleted too.
 func (w Watch) release(ctx context.Context, name string) error {
 	namespace := &corev1.Namespace{}
-	if err := w.Client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil || namespace.DeletionTimestamp == nil {
+	if err := w.Client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil ||
+		namespace.DeletionTimestamp == nil {
 		return client.IgnoreNotFound(err)
 	}
 	return errors.Join(

@@ -18,10 +18,10 @@ type outage struct {
 	reported bool
 }
 
-// Defers reports whether a pass leaves the group's status to a later one. When a zone is lost, the API server is the limit, and
-// a write of the status costs it most. So while more than atOnce groups have lost their primaries, each writes its status when it
-// must wait for its server's promotion anyway. A switchover, a block and the end of a failover are never deferred, nor is the
-// engine's memory.
+// Defers reports whether a pass leaves the group's status to a later one. When a zone is lost, the API server is the
+// limit, and a write of the status costs it most. So while more than atOnce groups have lost their primaries, each
+// writes its status when it must wait for its server's promotion anyway. A switchover, a block and the end of a
+// failover are never deferred, nor is the engine's memory.
 func (p *Pacer) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	if p == nil {
 		return false
@@ -55,5 +55,7 @@ func failsOver(r *agops.Report) bool {
 	}
 	// A silent primary is replaced only after a long wait, so deferring that news gains nothing.
 	primary := r.Snapshot.Find(r.Authority.Holder.Replica)
-	return r.Memory.PrimaryFailure != nil && len(r.Decision.Blocks) == 0 && (primary == nil || primary.Local.Reach != ag.ReachTimeout)
+	return r.Memory.PrimaryFailure != nil &&
+		len(r.Decision.Blocks) == 0 &&
+		(primary == nil || primary.Local.Reach != ag.ReachTimeout)
 }

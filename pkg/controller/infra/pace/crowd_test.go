@@ -12,7 +12,10 @@ import (
 func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 	t.Parallel()
 	in := func(kind ag.OperationKind, phase ag.OperationPhase, blocks ...ag.Block) *agops.Report {
-		return &agops.Report{Authority: ag.Authority{Operation: &ag.Operation{Kind: kind, Phase: phase}}, Decision: ag.Decision{Blocks: blocks}}
+		return &agops.Report{
+			Authority: ag.Authority{Operation: &ag.Operation{Kind: kind, Phase: phase}},
+			Decision:  ag.Decision{Blocks: blocks},
+		}
 	}
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
 	fencing := in(ag.OperationFailover, ag.PhaseFencing)
@@ -26,18 +29,54 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		others int
 		passes []pass
 	}{
-		"few failovers": {others: atOnce - 1, passes: []pass{{at: 0, report: suspected, deferred: false}, {at: 0, report: fencing, deferred: false}, {at: 0, report: promoting, deferred: false}, {at: 0, report: promoting, deferred: false}}},
-		"one write during the promotion, and one at the end": {others: atOnce, passes: []pass{
-			{at: 0, report: suspected, deferred: true}, {at: 0, report: fencing, deferred: true}, {at: 0, report: promoting, deferred: false}, {at: 0, report: promoting, deferred: true}, {at: 0, report: &agops.Report{}, deferred: false},
-		}},
-		"a long wait": {others: atOnce, passes: []pass{
-			{at: 0, report: fencing, deferred: true}, {at: 4 * time.Second, report: fencing, deferred: true}, {at: 5 * time.Second, report: fencing, deferred: false}, {at: 9 * time.Second, report: fencing, deferred: true}, {at: 10 * time.Second, report: fencing, deferred: false},
-		}},
-		"a block":      {others: atOnce, passes: []pass{{at: 0, report: in(ag.OperationFailover, ag.PhaseFencing, ag.Block{}), deferred: false}}},
-		"a switchover": {others: atOnce, passes: []pass{{at: 0, report: in(ag.OperationSwitchover, ag.PhaseDemoting), deferred: false}}},
-		"a silent primary": {others: atOnce, passes: []pass{{at: 0, report: &agops.Report{
-			Memory: suspected.Memory, Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Local: ag.Local{Reach: ag.ReachTimeout}}}},
-		}, deferred: false}}},
+		"few failovers": {
+			others: atOnce - 1,
+			passes: []pass{
+				{at: 0, report: suspected, deferred: false},
+				{at: 0, report: fencing, deferred: false},
+				{at: 0, report: promoting, deferred: false},
+				{at: 0, report: promoting, deferred: false},
+			},
+		},
+		"one write during the promotion, and one at the end": {
+			others: atOnce,
+			passes: []pass{
+				{at: 0, report: suspected, deferred: true},
+				{at: 0, report: fencing, deferred: true},
+				{at: 0, report: promoting, deferred: false},
+				{at: 0, report: promoting, deferred: true},
+				{at: 0, report: &agops.Report{}, deferred: false},
+			},
+		},
+		"a long wait": {
+			others: atOnce,
+			passes: []pass{
+				{at: 0, report: fencing, deferred: true},
+				{at: 4 * time.Second, report: fencing, deferred: true},
+				{at: 5 * time.Second, report: fencing, deferred: false},
+				{at: 9 * time.Second, report: fencing, deferred: true},
+				{at: 10 * time.Second, report: fencing, deferred: false},
+			},
+		},
+		"a block": {
+			others: atOnce,
+			passes: []pass{{at: 0, report: in(ag.OperationFailover, ag.PhaseFencing, ag.Block{}), deferred: false}},
+		},
+		"a switchover": {
+			others: atOnce,
+			passes: []pass{{at: 0, report: in(ag.OperationSwitchover, ag.PhaseDemoting), deferred: false}},
+		},
+		"a silent primary": {
+			others: atOnce,
+			passes: []pass{{
+				at: 0,
+				report: &agops.Report{
+					Memory:   suspected.Memory,
+					Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Local: ag.Local{Reach: ag.ReachTimeout}}}},
+				},
+				deferred: false,
+			}},
+		},
 		"a failed step": {others: atOnce, passes: []pass{{at: 0, report: nil, deferred: false}}},
 	} {
 		p := &Pacer{}

@@ -20,7 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Priorities in the work queue. Every result names one, because the queue otherwise keeps the low one of the first listing.
+// Priorities in the work queue. Every result names one, because the queue otherwise keeps the low one of
+// the first listing.
 const (
 	urgent = 10
 	// usual is also the priority of an event.
@@ -99,8 +100,8 @@ func (p *Pacer) Wake(key ag.Key, cause resting.Cause) {
 	p.wake(key, cause, func(*group) bool { return cause != resting.Silent })
 }
 
-// WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the Lease
-// is long overdue.
+// WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the
+// Lease is long overdue.
 func (p *Pacer) WakeOverdue(key ag.Key, since time.Duration) {
 	p.wake(key, unrenewed, func(g *group) bool { return since >= longFactor*g.overdue })
 }
@@ -116,7 +117,8 @@ func (p *Pacer) wake(key ag.Key, cause resting.Cause, pressing func(*group) bool
 	p.enqueue(key, urgent)
 }
 
-// Unattended returns the groups that get no passes at present, each with the time after which a renewal of its Lease is overdue.
+// Unattended returns the groups that get no passes at present, each with the time after which a renewal
+// of its Lease is overdue.
 func (p *Pacer) Unattended() map[ag.Key]time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -218,6 +220,8 @@ func (p *Pacer) mark(g *group, watched, resting bool) {
 
 func (p *Pacer) enqueue(key ag.Key, priority int) {
 	if p.queue != nil { // before that, no group has had a pass
-		p.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{NamespacedName: types.NamespacedName(key)})
+		p.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{
+			NamespacedName: types.NamespacedName(key),
+		})
 	}
 }

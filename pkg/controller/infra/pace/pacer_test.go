@@ -71,7 +71,8 @@ func (w *world) shown(t *testing.T) (gauges [3]float64) {
 		t.Fatal(err)
 	}
 	for _, f := range families {
-		if i := slices.Index([]string{"watched", "resting", "waiting"}, strings.TrimPrefix(f.GetName(), "kubectl_mssql_controller_groups_")); i >= 0 {
+		if i := slices.Index([]string{"watched", "resting", "waiting"},
+			strings.TrimPrefix(f.GetName(), "kubectl_mssql_controller_groups_")); i >= 0 {
 			gauges[i] = f.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
@@ -99,54 +100,124 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 	t.Parallel()
 	const awake = 1900 * time.Millisecond
 	used := func(p *Pass, percent int64) {
-		p.Report.Snapshot.Replicas[1].Manager.Volumes = []ag.VolumeUse{{Kind: "data", UsedBytes: percent << 30, AvailableBytes: (100 - percent) << 30}}
+		p.Report.Snapshot.Replicas[1].Manager.Volumes = []ag.VolumeUse{{
+			Kind:           "data",
+			UsedBytes:      percent << 30,
+			AvailableBytes: (100 - percent) << 30,
+		}}
 	}
 	for name, c := range map[string]struct {
 		change   func(*Pass)
 		after    time.Duration
 		priority int
 	}{
-		"nothing":               {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: routine},
-		"a routine check":       {change: func(p *Pass) { p.Scope.Poll(15 * time.Second) }, after: time.Minute, priority: routine},
-		"backups fail":          {change: func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) }, after: 15 * time.Second, priority: routine},
-		"a Secret is missing":   {change: func(p *Pass) { p.Scope.Requeue(5 * time.Second) }, after: 5 * time.Second, priority: routine},
-		"a volume is filling":   {change: func(p *Pass) { used(p, 82) }, after: 15 * time.Second, priority: routine},
-		"a recent transition":   {change: func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(-8 * time.Second) }, after: 8 * time.Second, priority: routine},
-		"another clock is fast": {change: func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(time.Hour) }, after: awakeInterval, priority: routine},
-		"a volume can grow": {change: func(p *Pass) {
-			used(p, 10)
-			p.Group.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: new(resource.MustParse("1Ti"))}
-			p.Scope.Server = desired.For(p.Group)
-		}, after: 15 * time.Second, priority: routine},
+		"nothing": {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: routine},
+		"a routine check": {
+			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second) },
+			after:    time.Minute,
+			priority: routine,
+		},
+		"backups fail": {
+			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) },
+			after:    15 * time.Second,
+			priority: routine,
+		},
+		"a Secret is missing": {
+			change:   func(p *Pass) { p.Scope.Requeue(5 * time.Second) },
+			after:    5 * time.Second,
+			priority: routine,
+		},
+		"a volume is filling": {change: func(p *Pass) { used(p, 82) }, after: 15 * time.Second, priority: routine},
+		"a recent transition": {
+			change: func(p *Pass) {
+				p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(-8 * time.Second)
+			},
+			after:    8 * time.Second,
+			priority: routine,
+		},
+		"another clock is fast": {
+			change:   func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(time.Hour) },
+			after:    awakeInterval,
+			priority: routine,
+		},
+		"a volume can grow": {
+			change: func(p *Pass) {
+				used(p, 10)
+				p.Group.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: new(resource.MustParse("1Ti"))}
+				p.Scope.Server = desired.For(p.Group)
+			},
+			after:    15 * time.Second,
+			priority: routine,
+		},
 
-		"no report":           {change: func(p *Pass) { p.Report = nil }, after: awake, priority: usual},
-		"a phase has failed":  {change: func(p *Pass) { p.Err = errors.New("x") }, after: awake, priority: usual},
-		"the status is old":   {change: func(p *Pass) { p.Complete = false }, after: awake, priority: usual},
-		"degraded":            {change: func(p *Pass) { p.Group.Status.Phase = v1alpha1.PhaseDegraded }, after: awake, priority: usual},
-		"the Service is late": {change: func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} }, after: awake, priority: usual},
-		"a rollout":           {change: func(p *Pass) { p.Scope.Outdated = []string{"shop-1"} }, after: awake, priority: usual},
-		"a removal":           {change: func(p *Pass) { p.Scope.Retiring = []*corev1.Pod{{}} }, after: awake, priority: usual},
-		"a drain":             {change: func(p *Pass) { p.Scope.Draining = []string{"node"} }, after: awake, priority: usual},
-		"a request": {change: func(p *Pass) {
-			p.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{Result: v1alpha1.RequestRunning}
-		}, after: awake, priority: usual},
-		"a restore": {change: func(p *Pass) {
-			p.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreJoining}
-		}, after: awake, priority: usual},
-		"readers by their lag": {change: func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) }, after: awake, priority: usual},
-		"a write":              {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: usual},
-		"a failover": {change: func(p *Pass) {
-			p.Group.Status.Phase = v1alpha1.PhaseFailingOver
-			p.Report.Authority.Operation = &ag.Operation{}
-		}, after: awake, priority: urgent},
+		"no report":          {change: func(p *Pass) { p.Report = nil }, after: awake, priority: usual},
+		"a phase has failed": {change: func(p *Pass) { p.Err = errors.New("x") }, after: awake, priority: usual},
+		"the status is old":  {change: func(p *Pass) { p.Complete = false }, after: awake, priority: usual},
+		"degraded": {
+			change:   func(p *Pass) { p.Group.Status.Phase = v1alpha1.PhaseDegraded },
+			after:    awake,
+			priority: usual,
+		},
+		"the Service is late": {
+			change:   func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} },
+			after:    awake,
+			priority: usual,
+		},
+		"a rollout": {
+			change:   func(p *Pass) { p.Scope.Outdated = []string{"shop-1"} },
+			after:    awake,
+			priority: usual,
+		},
+		"a removal": {
+			change:   func(p *Pass) { p.Scope.Retiring = []*corev1.Pod{{}} },
+			after:    awake,
+			priority: usual,
+		},
+		"a drain": {
+			change:   func(p *Pass) { p.Scope.Draining = []string{"node"} },
+			after:    awake,
+			priority: usual,
+		},
+		"a request": {
+			change: func(p *Pass) {
+				p.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{Result: v1alpha1.RequestRunning}
+			},
+			after:    awake,
+			priority: usual,
+		},
+		"a restore": {
+			change: func(p *Pass) {
+				p.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreJoining}
+			},
+			after:    awake,
+			priority: usual,
+		},
+		"readers by their lag": {
+			change:   func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) },
+			after:    awake,
+			priority: usual,
+		},
+		"a write": {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: usual},
+		"a failover": {
+			change: func(p *Pass) {
+				p.Group.Status.Phase = v1alpha1.PhaseFailingOver
+				p.Report.Authority.Operation = &ag.Operation{}
+			},
+			after:    awake,
+			priority: urgent,
+		},
 	} {
 		w := newWorld(t)
 		p := healthy()
 		w.pass(t, healthy())
 		c.change(&p)
 		got := w.After(t.Context(), p, awake)
-		if rests := c.priority == routine; got.RequeueAfter != c.after || *got.Priority != c.priority || w.glancing != rests || (len(w.Unattended()) == 1) != rests {
-			t.Errorf("%s: after %s with priority %d, glances %v, Leases %v; want %s and %d", name, got.RequeueAfter, *got.Priority, w.glancing, w.Unattended(), c.after, c.priority)
+		if rests := c.priority == routine; got.RequeueAfter != c.after ||
+			*got.Priority != c.priority ||
+			w.glancing != rests ||
+			(len(w.Unattended()) == 1) != rests {
+			t.Errorf("%s: after %s with priority %d, glances %v, Leases %v; want %s and %d",
+				name, got.RequeueAfter, *got.Priority, w.glancing, w.Unattended(), c.after, c.priority)
 		}
 	}
 }
@@ -176,7 +247,9 @@ func TestWakeAndForget_EndTheRest(t *testing.T) {
 		t.Errorf("at rest: watched and resting %v, Leases %v", got, w.Unattended())
 	}
 	w.WakeOverdue(shop, 3*time.Second)
-	if got := w.shown(t); got != [3]float64{1, 0} || len(w.Unattended()) > 0 || !slices.Equal(w.queued, []string{"shop 10"}) {
+	if got := w.shown(t); got != [3]float64{1, 0} ||
+		len(w.Unattended()) > 0 ||
+		!slices.Equal(w.queued, []string{"shop 10"}) {
 		t.Errorf("woken: watched and resting %v, Leases %v, queued %q", got, w.Unattended(), w.queued)
 	}
 	w.After(t.Context(), healthy(), time.Second)
@@ -193,7 +266,10 @@ func TestArrivals_AGroupWithoutAPassComesBeforeOnesThatWantTheirNext(t *testing.
 	degraded := reconcile.Request{}
 	degraded.Name = "degraded"
 	q.AddWithOpts(priorityqueue.AddOpts{Priority: new(usual)}, degraded)
-	listed := event.CreateEvent{IsInInitialList: true, Object: &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "listed"}}}
+	listed := event.CreateEvent{
+		IsInInitialList: true,
+		Object:          &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "listed"}},
+	}
 	for _, h := range []handler.EventHandler{&handler.EnqueueRequestForObject{}, Arrivals()} {
 		h.Create(t.Context(), listed, q)
 	}

@@ -14,14 +14,15 @@ import (
 // awakeInterval is the time between two passes over a group that does not rest.
 const awakeInterval = 2 * time.Second
 
-// longFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by default. The
-// write lease of a silent primary lasts more than twice as long.
+// longFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by
+// default. The write lease of a silent primary lasts more than twice as long.
 const longFactor = 2
 
 // Pass is what one pass over a group has found.
 type Pass struct {
 	status.GroupFacts
-	// Complete is true if the findings of the phases are from this pass, and the stored status already says what they show.
+	// Complete is true if the findings of the phases are from this pass, and the stored status already
+	// says what they show.
 	Complete bool
 }
 
@@ -52,8 +53,8 @@ func (p Pass) whyAwake() string {
 
 // shorten returns the length of a rest that may last for limit. changed is when the spec or an annotation last changed.
 //
-// A group rests only for as long as it has been quiet. The effects of a change, such as a first backup or a setting that the
-// kubelet has yet to deliver, so reach the status soon, although no event announces them.
+// A group rests only for as long as it has been quiet. The effects of a change, such as a first backup or a setting
+// that the kubelet has yet to deliver, so reach the status soon, although no event announces them.
 func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
 	for _, c := range p.Group.Status.Conditions {
 		if c.LastTransitionTime.After(changed) {
@@ -65,7 +66,9 @@ func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
 	grows := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
-		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool { return v.MaxSize != nil })
+		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool {
+			return v.MaxSize != nil
+		})
 	})
 	for i := range p.Report.Snapshot.Replicas {
 		if again := disks.Recheck(p.Report.Snapshot.Replicas[i].Manager, grows); again < time.Minute {
@@ -91,14 +94,17 @@ func (p Pass) pressing() bool {
 	if w := &p.Report.Decision.Watch; p.Operation() != nil || w.Isolated != 0 || w.Drain.Replica != "" {
 		return true
 	}
-	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) && !p.onlySlow()
+	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) &&
+		!p.onlySlow()
 }
 
-// onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an overloaded
-// machine, that is true of many healthy groups.
+// onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an
+// overloaded machine, that is true of many healthy groups.
 func (p Pass) onlySlow() bool {
 	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
 	w := &p.Report.Decision.Watch
 	overdue := leaseOverdue(p.Group)
-	return primary != nil && primary.Local.Reach == ag.ReachTimeout && (overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)
+	return primary != nil &&
+		primary.Local.Reach == ag.ReachTimeout &&
+		(overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)
 }

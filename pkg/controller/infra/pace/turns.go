@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// atOnce is how many groups have a turn at a time. A limit on passes in progress adapts to the machine: the slower the operator or
-	// the API server is, the fewer passes begin. Without it, healthy replicas would miss their deadlines, and each miss causes
-	// new logins, a write of the status and further passes.
+	// atOnce is how many groups have a turn at a time. A limit on passes in progress adapts to the machine: the slower
+	// the operator or the API server is, the fewer passes begin. Without it, healthy replicas would miss their
+	// deadlines, and each miss causes new logins, a write of the status and further passes.
 	atOnce = 8
 	// longestTurn is the time after which a pass no longer counts against that limit, because it waits for a server.
 	longestTurn = 2 * time.Second
@@ -71,12 +71,13 @@ func (l *line) advance(now time.Time) []ag.Key {
 	return next
 }
 
-// Admit must precede every pass. If it returns a result, the group waits for its turn, and the caller returns that result.
+// Admit must precede every pass. If it returns a result, the group waits for its turn, and the caller
+// returns that result.
 // Otherwise the caller calls [Pacer.Done] after the pass.
 //
 // A group does not wait if clients or a person may be waiting for it. pressing tells whether Kubernetes shows that. The
-// Pacer itself knows it from the last pass, from a changed annotation, from a glance that has found a change, and from a Lease
-// that is long overdue.
+// Pacer itself knows it from the last pass, from a changed annotation, from a glance that has found a change, and from
+// a Lease that is long overdue.
 func (p *Pacer) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing bool, now time.Time) *ctrl.Result {
 	if p == nil {
 		return nil

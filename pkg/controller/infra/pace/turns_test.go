@@ -78,14 +78,22 @@ func TestAdmit_PassesThatWaitForServersDoNotStopTheOthers(t *testing.T) {
 			t.Errorf("group %d is told to come back after %s, and then still waits", i, after)
 		}
 	}
-	if want := []time.Duration{2 * time.Second, 4 * time.Second, 6 * time.Second}; !slices.Equal(slices.Compact(due), want) {
+	if want := []time.Duration{
+		2 * time.Second,
+		4 * time.Second,
+		6 * time.Second,
+	}; !slices.Equal(slices.Compact(due), want) {
 		t.Errorf("the groups are told to come back after %v, want %v", due, want)
 	}
 }
 
 func TestAdmit_AWakeWaitsOnlyIfAnOverloadCanHaveCausedIt(t *testing.T) {
 	t.Parallel()
-	for cause, want := range map[resting.Cause]bool{resting.Changed: true, resting.Failed: true, resting.Silent: false} {
+	for cause, want := range map[resting.Cause]bool{
+		resting.Changed: true,
+		resting.Failed:  true,
+		resting.Silent:  false,
+	} {
 		w := newWorld(t)
 		w.pass(t, healthy())
 		w.fill(t)
@@ -131,18 +139,37 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 		"degraded":            {change: func(*Pass) {}, want: false},
 		"the pass has failed": {change: func(p *Pass) { p.Report = nil }, want: false},
 		"a role change":       {change: func(p *Pass) { p.Report.Authority.Operation = &ag.Operation{} }, want: true},
-		"commits are blocked": {change: func(p *Pass) {
-			p.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitsWait, Replica: "shop-0", Message: "no secondary responds"}}
-		}, want: true},
-		"the Service does not route to the primary": {change: func(p *Pass) {
-			p.Report.Snapshot.Replicas[0].Pod.RoleLabel = ag.RoleUnknown
-		}, want: true},
-		"the primary is cut off":    {change: func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.Isolated = 1 }, want: true},
-		"its node is being drained": {change: func(p *Pass) { p.Report.Decision.Watch.Drain.Replica = "shop-0" }, want: true},
-		"slow, and nothing renews its Lease": {change: func(p *Pass) {
-			lost(ag.ReachTimeout, time.Hour)(p)
-			p.Group.Spec.ClusterType = v1alpha1.ClusterTypeNone
-		}, want: false},
+		"commits are blocked": {
+			change: func(p *Pass) {
+				p.Report.Decision.Blocks = []ag.Block{{
+					Reason:  ag.ReasonCommitsWait,
+					Replica: "shop-0",
+					Message: "no secondary responds",
+				}}
+			},
+			want: true,
+		},
+		"the Service does not route to the primary": {
+			change: func(p *Pass) {
+				p.Report.Snapshot.Replicas[0].Pod.RoleLabel = ag.RoleUnknown
+			},
+			want: true,
+		},
+		"the primary is cut off": {
+			change: func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.Isolated = 1 },
+			want:   true,
+		},
+		"its node is being drained": {
+			change: func(p *Pass) { p.Report.Decision.Watch.Drain.Replica = "shop-0" },
+			want:   true,
+		},
+		"slow, and nothing renews its Lease": {
+			change: func(p *Pass) {
+				lost(ag.ReachTimeout, time.Hour)(p)
+				p.Group.Spec.ClusterType = v1alpha1.ClusterTypeNone
+			},
+			want: false,
+		},
 		"the primary refuses":           {change: lost(ag.ReachRefused, 0), want: true},
 		"the primary is slow":           {change: lost(ag.ReachTimeout, 5*time.Second), want: false},
 		"and its Lease is long overdue": {change: lost(ag.ReachTimeout, 6*time.Second), want: true},

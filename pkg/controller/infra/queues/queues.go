@@ -15,9 +15,12 @@ const gatherFor, startFor = 50 * time.Millisecond, 10 * time.Millisecond
 
 var queuesStart = sync.OnceValue(func() time.Time { return time.Now().Add(gatherFor) })
 
-// New returns the usual work queue of controller-runtime, at the same moment for all controllers. Each queue updates its
-// metrics twice a second. At different moments, those timers wake an idle operator more often than all its work.
-func New(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+// New returns the usual work queue of controller-runtime, at the same moment for all controllers. Each queue updates
+// its metrics twice a second. At different moments, those timers wake an idle operator more often than all its work.
+func New(
+	name string,
+	limiter workqueue.TypedRateLimiter[reconcile.Request],
+) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	time.Sleep(time.Until(queuesStart()))
 	q := priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter })
 	time.Sleep(time.Until(queuesStart().Add(startFor))) // the caller's work would delay the other timers

@@ -38,8 +38,10 @@ func Find(ctx context.Context, c client.Reader, key ag.Key, replica string, port
 	var pod corev1.Pod
 	err := c.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: replica}, &pod)
 	return Target{
-		Key: key, Replica: replica, Owner: cmp.Or(metav1.GetControllerOf(&pod), &metav1.OwnerReference{}).UID,
-		Pod: ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: port},
+		Key:     key,
+		Replica: replica,
+		Owner:   cmp.Or(metav1.GetControllerOf(&pod), &metav1.OwnerReference{}).UID,
+		Pod:     ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: port},
 	}, client.IgnoreNotFound(err)
 }
 

@@ -20,7 +20,8 @@ type record struct {
 	Archive string `json:"archive"`
 	// UID is that of the PVC for which the record was written. A copy of the PVC has another one.
 	UID types.UID `json:"uid"`
-	// Owner is the UID of the resource that writes to the archive, and Recreated counts the resources that did so before it.
+	// Owner is the UID of the resource that writes to the archive, and Recreated counts the resources
+	// that did so before it.
 	Owner     types.UID `json:"owner,omitempty"`
 	Recreated int64     `json:"recreated,omitempty"`
 	// Earlier lists the server's earlier archives, the newest first.
@@ -40,8 +41,13 @@ func recordOf(claim *corev1.PersistentVolumeClaim) (record, bool) {
 // heldBy reports whether the PVC has this record as its own.
 func (r record) heldBy(claim *corev1.PersistentVolumeClaim) bool {
 	has, ok := recordOf(claim)
-	return ok && has.UID == claim.UID && has.Archive == r.Archive && slices.Equal(has.Earlier, r.Earlier) && has.ConflictAt.Equal(r.ConflictAt) &&
-		has.Owner == r.Owner && has.Recreated == r.Recreated
+	return ok &&
+		has.UID == claim.UID &&
+		has.Archive == r.Archive &&
+		slices.Equal(has.Earlier, r.Earlier) &&
+		has.ConflictAt.Equal(r.ConflictAt) &&
+		has.Owner == r.Owner &&
+		has.Recreated == r.Recreated
 }
 
 // history is what is known about the archives of one server.
@@ -85,7 +91,8 @@ type choice struct {
 	why string
 }
 
-// choose keeps one history in one archive (B2). When in doubt it starts the archive fresh, which costs only a full backup.
+// choose keeps one history in one archive (B2). When in doubt it starts the archive fresh, which costs
+// only a full backup.
 func (h history) choose(fresh string, now time.Time) choice {
 	c := choice{record: record{Owner: h.owner}}
 	switch heads := h.heads(); {
@@ -126,8 +133,8 @@ func (h history) recreated(archive string) (n int64) {
 	return n
 }
 
-// heads returns one record for each archive that no other has replaced. While the server has an archive, a volume from another
-// history only gets its data from the running group, so that history does not count.
+// heads returns one record for each archive that no other has replaced. While the server has an archive, a volume from
+// another history only gets its data from the running group, so that history does not count.
 func (h history) heads() []record {
 	var heads []record
 	for _, r := range h.own {
@@ -146,8 +153,8 @@ func (h history) continuesTold(r record) bool {
 	return h.told != "" && (r.Archive == h.told || slices.Contains(r.Earlier, h.told))
 }
 
-// earlier lists all known archives of the server except the current one, beginning with first. That of a copied volume belongs
-// to another server.
+// earlier lists all known archives of the server except the current one, beginning with first. That of a copied volume
+// belongs to another server.
 func (h history) earlier(current string, first []string) []string {
 	all := slices.Concat(first, h.shown)
 	for _, r := range h.own {

@@ -17,7 +17,9 @@ const a, b, fresh = "shop-aaaaaa", "shop-bbbbbb", "shop-ffffff"
 var now = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 
 func annotated(text string) *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{UID: "own", Annotations: map[string]string{v1alpha1.AnnotationArchive: text}}}
+	return &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{UID: "own", Annotations: map[string]string{v1alpha1.AnnotationArchive: text}},
+	}
 }
 
 func own(archive string, earlier ...string) *corev1.PersistentVolumeClaim {
@@ -37,13 +39,23 @@ func TestRecreated_CountsEachResourceOnce(t *testing.T) {
 		own  []record
 		want int64
 	}{
-		"at rest":                      {own: []record{{Archive: a, Owner: "this", Recreated: 2}}, want: 2},
-		"created again":                {own: []record{{Archive: a, Owner: "before", Recreated: 2}}, want: 3},
-		"one PVC is written":           {own: []record{{Archive: a, Owner: "before"}, {Archive: a, Owner: "this", Recreated: 1}}, want: 1},
-		"a volume was left out before": {own: []record{{Archive: a, Owner: "first"}, {Archive: a, Owner: "before", Recreated: 1}}, want: 2},
-		"a new archive":                {own: []record{{Archive: a, Owner: "before", Recreated: 1}, {Archive: b, Owner: "before"}}, want: 0},
+		"at rest":       {own: []record{{Archive: a, Owner: "this", Recreated: 2}}, want: 2},
+		"created again": {own: []record{{Archive: a, Owner: "before", Recreated: 2}}, want: 3},
+		"one PVC is written": {
+			own:  []record{{Archive: a, Owner: "before"}, {Archive: a, Owner: "this", Recreated: 1}},
+			want: 1,
+		},
+		"a volume was left out before": {
+			own:  []record{{Archive: a, Owner: "first"}, {Archive: a, Owner: "before", Recreated: 1}},
+			want: 2,
+		},
+		"a new archive": {
+			own:  []record{{Archive: a, Owner: "before", Recreated: 1}, {Archive: b, Owner: "before"}},
+			want: 0,
+		},
 	} {
-		if got := (history{owner: "this", own: c.own}).choose(fresh, now); got.Recreated != c.want || got.Owner != "this" {
+		if got := (history{owner: "this", own: c.own}).choose(fresh, now); got.Recreated != c.want ||
+			got.Owner != "this" {
 			t.Errorf("%s: got %+v, want the count %d", name, got, c.want)
 		}
 	}
@@ -59,24 +71,80 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 		// want is the archive, followed by the earlier ones.
 		want []string
 	}{
-		"a new group":                        {claims: claims{empty, empty}, h: history{}, want: []string{fresh}},
-		"at rest":                            {claims: claims{own(b, a), own(b, a)}, h: history{told: b, shown: []string{b, a}}, want: []string{b, a}},
-		"recreated on its volumes":           {claims: claims{own(b, a), own(b, a)}, h: history{}, want: []string{b, a}},
-		"recreated with one more replica":    {claims: claims{own(a), empty}, h: history{}, want: []string{a}},
-		"created on copies":                  {claims: claims{copyOf(a), copyOf(a)}, h: history{}, want: []string{fresh}},
-		"recreated on a copy and its own":    {claims: claims{copyOf(a), own(a)}, h: history{}, want: []string{fresh, a}},
-		"recreated on two histories":         {claims: claims{own(a), own(b)}, h: history{}, want: []string{fresh, a, b}},
-		"a replaced volume":                  {claims: claims{empty, own(a)}, h: history{told: a}, want: []string{a}},
-		"a copy joins a running group":       {claims: claims{copyOf(b), own(a)}, h: history{told: a}, want: []string{a}},
-		"an old volume joins":                {claims: claims{own(b), own(a)}, h: history{told: a}, want: []string{a, b}},
-		"every volume was replaced":          {claims: claims{empty}, h: history{told: a}, want: []string{fresh, a}},
-		"the only volume became a snapshot":  {claims: claims{copyOf(a)}, h: history{told: a}, want: []string{fresh, a}},
-		"only the status remembers":          {claims: claims{empty}, h: history{shown: []string{b, a}}, want: []string{fresh, b, a}},
-		"another cluster writes":             {claims: claims{own(a), own(a)}, h: history{told: a, contested: a}, want: []string{fresh, a}},
-		"the new archive is on one PVC":      {claims: claims{own(a), own(b, a)}, h: history{told: a, contested: a}, want: []string{b, a}},
-		"a complaint about the previous one": {claims: claims{own(b, a)}, h: history{told: b, contested: a}, want: []string{b, a}},
-		"records that replace each other":    {claims: claims{own(a, b), own(b, a)}, h: history{}, want: []string{fresh, a, b}},
-		"a path instead of an archive":       {claims: claims{own("../other-aaaaaa")}, h: history{}, want: []string{fresh}},
+		"a new group": {claims: claims{empty, empty}, h: history{}, want: []string{fresh}},
+		"at rest": {
+			claims: claims{own(b, a), own(b, a)},
+			h:      history{told: b, shown: []string{b, a}},
+			want:   []string{b, a},
+		},
+		"recreated on its volumes": {
+			claims: claims{own(b, a), own(b, a)},
+			h:      history{},
+			want:   []string{b, a},
+		},
+		"recreated with one more replica": {claims: claims{own(a), empty}, h: history{}, want: []string{a}},
+		"created on copies": {
+			claims: claims{copyOf(a), copyOf(a)},
+			h:      history{},
+			want:   []string{fresh},
+		},
+		"recreated on a copy and its own": {
+			claims: claims{copyOf(a), own(a)},
+			h:      history{},
+			want:   []string{fresh, a},
+		},
+		"recreated on two histories": {
+			claims: claims{own(a), own(b)},
+			h:      history{},
+			want:   []string{fresh, a, b},
+		},
+		"a replaced volume": {claims: claims{empty, own(a)}, h: history{told: a}, want: []string{a}},
+		"a copy joins a running group": {
+			claims: claims{copyOf(b), own(a)},
+			h:      history{told: a},
+			want:   []string{a},
+		},
+		"an old volume joins": {
+			claims: claims{own(b), own(a)},
+			h:      history{told: a},
+			want:   []string{a, b},
+		},
+		"every volume was replaced": {claims: claims{empty}, h: history{told: a}, want: []string{fresh, a}},
+		"the only volume became a snapshot": {
+			claims: claims{copyOf(a)},
+			h:      history{told: a},
+			want:   []string{fresh, a},
+		},
+		"only the status remembers": {
+			claims: claims{empty},
+			h:      history{shown: []string{b, a}},
+			want:   []string{fresh, b, a},
+		},
+		"another cluster writes": {
+			claims: claims{own(a), own(a)},
+			h:      history{told: a, contested: a},
+			want:   []string{fresh, a},
+		},
+		"the new archive is on one PVC": {
+			claims: claims{own(a), own(b, a)},
+			h:      history{told: a, contested: a},
+			want:   []string{b, a},
+		},
+		"a complaint about the previous one": {
+			claims: claims{own(b, a)},
+			h:      history{told: b, contested: a},
+			want:   []string{b, a},
+		},
+		"records that replace each other": {
+			claims: claims{own(a, b), own(b, a)},
+			h:      history{},
+			want:   []string{fresh, a, b},
+		},
+		"a path instead of an archive": {
+			claims: claims{own("../other-aaaaaa")},
+			h:      history{},
+			want:   []string{fresh},
+		},
 	} {
 		got := c.h.withClaims(c.claims).choose(fresh, now)
 		if all := append([]string{got.Archive}, got.Earlier...); !slices.Equal(all, c.want) {

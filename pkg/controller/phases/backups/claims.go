@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ensureArchive returns the server's archive once a data PVC has it in its annotation, and writes it to the others. The record
-// is empty while no PVC has one. With an error, it is the archive that the instance managers already have, if that can continue.
+// ensureArchive returns the server's archive once a data PVC has it in its annotation, and writes it to
+// the others. The record is empty while no PVC has one. With an error, it is the archive that the
+// instance managers already have, if that can continue.
 func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
 	fresh := archive.NewID(sc.Server.Name)
 	now := k.Clock.Now()
@@ -54,14 +55,17 @@ func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) 
 		if len(c.Earlier) > 0 {
 			kind = corev1.EventTypeWarning
 		}
-		k.Event(sc.Resource, kind, v1alpha1.EventArchiveStarted, "Backup", "started archive %s, because %s; every database gets a full backup", c.Archive, c.why)
+		k.Event(sc.Resource, kind, v1alpha1.EventArchiveStarted, "Backup",
+			"started archive %s, because %s; every database gets a full backup", c.Archive, c.why)
 	}
 	return c.record, err
 }
 
 // lacking returns the PVCs to which the record must be written.
 func lacking(claims []*corev1.PersistentVolumeClaim, r record) []*corev1.PersistentVolumeClaim {
-	return slices.DeleteFunc(slices.Clone(claims), func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp != nil || r.heldBy(c) })
+	return slices.DeleteFunc(slices.Clone(claims), func(c *corev1.PersistentVolumeClaim) bool {
+		return c.DeletionTimestamp != nil || r.heldBy(c)
+	})
 }
 
 // readClaims returns the data PVCs that exist.
@@ -80,7 +84,12 @@ func readClaims(ctx context.Context, from client.Reader, s desired.Server) ([]*c
 }
 
 // writeRecord annotates a PVC if it has not changed since it was read. It updates claim only on success.
-func (k *Keeper) writeRecord(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, r record) error {
+func (k *Keeper) writeRecord(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	r record,
+) error {
 	r.UID = claim.UID
 	text, err := json.Marshal(r)
 	if err != nil {
@@ -88,7 +97,12 @@ func (k *Keeper) writeRecord(ctx context.Context, sc *scope.Scope, claim *corev1
 	}
 	next := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
-	err = k.Patch(ctx, next, client.MergeFromWithOptions(claim, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+	err = k.Patch(
+		ctx,
+		next,
+		client.MergeFromWithOptions(claim, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	)
 	switch {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		sc.Requeue(scope.AfterWrite)

@@ -29,8 +29,10 @@ func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup
 		return fmt.Errorf("cannot encode the %s: %w", c, err)
 	}
 	want := sc.Server.BackupSecret(text)
-	taken := specErrorf("the operator needs the name %[1]s for a Secret of its own, and does not overwrite yours; move the contents of "+
-		"Secret %[1]s to a Secret with another name, such as %[1]s-keys, use that name wherever you refer to it, and delete Secret %[1]s", want.Name)
+	taken := specErrorf("the operator needs the name %[1]s for a Secret of its own, and does not overwrite yours; "+
+		"move the contents of "+
+		"Secret %[1]s to a Secret with another name, such as %[1]s-keys, use that name wherever you refer to it, "+
+		"and delete Secret %[1]s", want.Name)
 	if keys, _ := sc.Server.Spec.Backup.Store.References(); keys != nil && keys.Name == want.Name {
 		return taken
 	}
@@ -40,8 +42,9 @@ func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup
 	return taken
 }
 
-// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes credentials that no
-// policy needs. It acts on what the cache shows: a change that has reached this process has also been sent to the kubelets.
+// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes
+// credentials that no policy needs. It acts on what the cache shows: a change that has reached this
+// process has also been sent to the kubelets.
 func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
 	told, err := configIn(ctx, k.Client, sc.Server)
 	if err != nil {
@@ -63,14 +66,20 @@ func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
 			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
 		} else {
 			// The Secret's version stands for its contents, of which a pod must not show even a hash.
-			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, desired.DigestOf(policy)+encryption+secret.ResourceVersion)
+			metav1.SetMetaDataAnnotation(
+				&pod.ObjectMeta,
+				v1alpha1.AnnotationBackupRevision,
+				desired.DigestOf(policy)+encryption+secret.ResourceVersion,
+			)
 		}
 		k.WriteMetadata(ctx, sc, "pod", before, pod)
 	}
 	if managed(policy) || sc.Server.Spec.Backup.Managed() || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
-	if err := k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}); err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+	if err := k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}); err != nil &&
+		!apierrors.IsNotFound(err) &&
+		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete Secret %s: %w", key.Name, err)
 	}
 	return nil

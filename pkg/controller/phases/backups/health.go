@@ -24,7 +24,8 @@ const conflictLasts = 24 * time.Hour
 
 // precedence lists the reasons for which BackupsHealthy is false. The first that applies wins.
 var precedence = []string{
-	v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict, v1alpha1.ReasonManagerTooOld,
+	v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict,
+	v1alpha1.ReasonManagerTooOld,
 	v1alpha1.ReasonRestoreUnproven,
 }
 
@@ -45,7 +46,8 @@ func (x finding) rank() int {
 type totals struct {
 	databases, waiting, moreProblems int
 	lastFull                         time.Time
-	// unknown says why the primary's summary proves nothing, or is "". unchecked lists the other replicas for which that is so.
+	// unknown says why the primary's summary proves nothing, or is "". unchecked lists the other replicas
+	// for which that is so.
 	unknown   string
 	unchecked []string
 }
@@ -118,15 +120,22 @@ func (f facts) whyUnknown() string {
 		return p.Name + " has not reported on the current backup policy yet"
 	}
 	// Right after a promotion, the summary can still be that of a secondary.
-	if !s.Known || (managed(f.Policy) && s.Databases == 0 && slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
-		return d.Grouped && !slices.ContainsFunc(f.Policy.Excluded, func(name string) bool { return strings.EqualFold(name, d.Name) })
-	})) {
+	if !s.Known ||
+		(managed(f.Policy) &&
+			s.Databases == 0 &&
+			slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
+				return d.Grouped &&
+					!slices.ContainsFunc(f.Policy.Excluded, func(name string) bool {
+						return strings.EqualFold(name, d.Name)
+					})
+			})) {
 		return p.Name + " has not checked the backups of its databases yet" + obstacle(s)
 	}
 	return ""
 }
 
-// obstacle returns the first problem of all databases as the end of a sentence, or "". A store that fails is only a note at first.
+// obstacle returns the first problem of all databases as the end of a sentence, or "". A store that fails
+// is only a note at first.
 func obstacle(s *backup.Summary) string {
 	if i := slices.IndexFunc(s.Problems, func(p backup.Problem) bool { return p.Database == "" }); i >= 0 {
 		return ": " + sentence(s.Problems[i].Message, s.Problems[i].Remedy)
@@ -143,10 +152,15 @@ func (f facts) findings() []finding {
 		}
 	}
 	if f.Rejected != "" && !managed(f.Policy) {
-		add(v1alpha1.ReasonBackupsFailing, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonInvalidSpec, Message: "no backups are taken", Remedy: f.Rejected})
+		add(v1alpha1.ReasonBackupsFailing, v1alpha1.BackupProblem{
+			Reason:  v1alpha1.ReasonInvalidSpec,
+			Message: "no backups are taken",
+			Remedy:  f.Rejected,
+		})
 	}
 	for _, r := range f.withData() {
-		if message, restart := f.older(r); message != "" && (f.wanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
+		if message, restart := f.older(r); message != "" &&
+			(f.wanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
 			reason := v1alpha1.ReasonManagerTooOld
 			if r.Name == f.Primary && f.wanted() {
 				reason = v1alpha1.ReasonBackupsFailing
@@ -155,21 +169,28 @@ func (f facts) findings() []finding {
 		}
 		if s := f.summary(r); s != nil {
 			for _, p := range s.Problems {
-				add(reasonOf(p.Severity), v1alpha1.BackupProblem{Database: p.Database, Reason: p.Reason, Message: p.Message, Remedy: p.Remedy})
+				add(reasonOf(p.Severity), v1alpha1.BackupProblem{
+					Database: p.Database,
+					Reason:   p.Reason,
+					Message:  p.Message,
+					Remedy:   p.Remedy,
+				})
 			}
 		}
 	}
 	if managed(f.Policy) && f.now.Sub(f.ConflictAt) < conflictLasts {
 		add(v1alpha1.ReasonBackupConflict, v1alpha1.BackupProblem{
-			Reason:  v1alpha1.ReasonBackupConflict,
-			Message: "another cluster wrote to the previous archive, so archive " + f.Policy.Archive + " was started at " + humanize.RFC3339(f.ConflictAt),
-			Remedy:  "if this cluster is a clone, or has one, nothing is needed",
+			Reason: v1alpha1.ReasonBackupConflict,
+			Message: "another cluster wrote to the previous archive, so archive " + f.Policy.Archive +
+				" was started at " + humanize.RFC3339(f.ConflictAt),
+			Remedy: "if this cluster is a clone, or has one, nothing is needed",
 		})
 	}
 	if tests := f.server.Status().RestoreTest; managed(f.Policy) && tests != nil && tests.Unproven != "" {
 		add(v1alpha1.ReasonRestoreUnproven, v1alpha1.BackupProblem{
-			Reason: v1alpha1.ReasonRestoreUnproven, Message: tests.Unproven,
-			Remedy: "remove the cause, and test again: " + advice.For(f.server.Namespace, f.server.Name).TestBackups(),
+			Reason:  v1alpha1.ReasonRestoreUnproven,
+			Message: tests.Unproven,
+			Remedy:  "remove the cause, and test again: " + advice.For(f.server.Namespace, f.server.Name).TestBackups(),
 		})
 	}
 	slices.SortStableFunc(found, func(a, b finding) int { return a.rank() - b.rank() })
@@ -243,7 +264,8 @@ func verdict(status metav1.ConditionStatus, reason, message string) metav1.Condi
 }
 
 func (f facts) withoutFull(t totals) string {
-	return fmt.Sprintf("%d of %d databases without a full backup in %s yet", t.waiting, t.databases, f.Policy.Store.Host())
+	return fmt.Sprintf("%d of %d databases without a full backup in %s yet",
+		t.waiting, t.databases, f.Policy.Store.Host())
 }
 
 // allProblems has one line for each problem that is not a note.
@@ -268,8 +290,8 @@ func allProblems(found []finding, more int) string {
 	return strings.Join(lines, "\n")
 }
 
-// databasesBackedUp returns that condition for managed backups, or nothing where the servers' backup history decides. That history
-// counts a backup that never reached the store, and misses one that is older than a week by schedule.
+// databasesBackedUp returns that condition for managed backups, or nothing where the servers' backup history decides.
+// That history counts a backup that never reached the store, and misses one that is older than a week by schedule.
 func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Condition {
 	p := f.primary()
 	var c metav1.Condition
@@ -280,13 +302,16 @@ func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Co
 		c = verdict(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.unknown)
 	case t.waiting > 0:
 		c = verdict(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.withoutFull(t))
-	case t.databases > 0 && healthy.Reason == v1alpha1.ReasonBackupsFailing && f.now.Sub(t.lastFull) > objectsync.RecentBackup:
+	case t.databases > 0 &&
+		healthy.Reason == v1alpha1.ReasonBackupsFailing &&
+		f.now.Sub(t.lastFull) > objectsync.RecentBackup:
 		c = verdict(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
 			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(t.lastFull))
 	case t.databases == 0 || len(f.Policy.Excluded) > 0:
 		return nil // only the history knows about the backups of excluded databases
 	default:
-		c = verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.Policy.Store.Host()+" has a full backup of every database")
+		c = verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
+			f.Policy.Store.Host()+" has a full backup of every database")
 	}
 	c.Type = v1alpha1.ConditionDatabasesBackedUp
 	return []metav1.Condition{c}

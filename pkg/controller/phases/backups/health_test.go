@@ -20,11 +20,19 @@ import (
 func backedUp() facts {
 	g, _, report := statustest.HealthyGroup()
 	g.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
-	f := facts{server: desired.For(g), now: now, View: View{Primary: "shop-0", Epoch: 4, Replicas: report.Snapshot.Replicas}}
+	f := facts{
+		server: desired.For(g),
+		now:    now,
+		View:   View{Primary: "shop-0", Epoch: 4, Replicas: report.Snapshot.Replicas},
+	}
 	f.Policy = g.Spec.Backup.Policy("")
 	f.Policy.Archive = a
 	for i := range f.Replicas {
-		f.Replicas[i].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.LevelBackups, Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: a, Known: true}}
+		f.Replicas[i].Manager = ag.Manager{
+			Reach:   ag.ReachOK,
+			Level:   ag.LevelBackups,
+			Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: a, Known: true},
+		}
 	}
 	f.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
 	f.of(0).Databases, f.of(0).LastFull = 1, now.Add(-time.Hour)
@@ -63,50 +71,170 @@ func TestBackupsHealthy(t *testing.T) {
 		want, says, full string
 	}{
 		"all is well": {change: func(*facts) {}, want: "True AsExpected", says: "is overdue", full: "True AsExpected"},
-		"a note":      {change: func(f *facts) { f.complain(0, backup.SeverityNote, "simple") }, want: "True AsExpected", says: "", full: "True AsExpected"},
-		"a failed restore test": {change: func(f *facts) {
-			f.server.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Unproven: "orders: Msg 8928"}
-		}, want: "False RestoreUnproven", says: "orders: Msg 8928", full: "True AsExpected"},
-		"not compared yet":      {change: func(f *facts) { f.of(0).Known = false }, want: "Unknown BackupsUnknown", says: "shop-0", full: "Unknown BackupsUnknown"},
-		"the previous archive":  {change: func(f *facts) { f.of(0).Archive = b }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
-		"the previous store":    {change: func(f *facts) { f.of(0).Store = "old" }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
-		"a secondary's summary": {change: func(f *facts) { f.of(0).Databases = 0 }, want: "Unknown BackupsUnknown", says: "", full: "Unknown BackupsUnknown"},
-		"a silent primary":      {change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} }, want: "Unknown BackupsUnknown", says: "respond", full: ""},
-		"a failover":            {change: func(f *facts) { f.Moving = true }, want: "Unknown BackupsUnknown", says: "", full: ""},
-		"a silent secondary":    {change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} }, want: "True AsExpected", says: "not checked on shop-2", full: "True AsExpected"},
-		"a first full backup":   {change: func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 }, want: "Unknown FirstBackupPending", says: "1 of 2", full: "False FullBackupMissing"},
-		"a monthly full backup": {change: func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) }, want: "True AsExpected", says: "", full: "True AsExpected"},
-		"an excluded database":  {change: func(f *facts) { f.Policy.Excluded = []string{"x"} }, want: "True AsExpected", says: "", full: ""},
-		"an older primary":      {change: func(f *facts) { f.age(0) }, want: "False BackupsFailing", says: "kubectl mssql restart shop shop-0 -n sales", full: ""},
-		"an older secondary":    {change: func(f *facts) { f.age(1) }, want: "False ManagerTooOld", says: "restart shop shop-1", full: "True AsExpected"},
-		"a spec that never worked": {change: func(f *facts) {
-			f.Policy = nil
-			f.Rejected = "no Secret"
-		}, want: "False BackupsFailing", says: "no Secret", full: ""},
-		"a recent clone":        {change: func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) }, want: "False BackupConflict", says: a, full: "True AsExpected"},
-		"an earlier clone":      {change: func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) }, want: "True AsExpected", says: "", full: "True AsExpected"},
-		"other software":        {change: func(f *facts) { f.external() }, want: "True AsExpected", says: "takes no backups", full: ""},
+		"a note": {
+			change: func(f *facts) { f.complain(0, backup.SeverityNote, "simple") },
+			want:   "True AsExpected",
+			says:   "",
+			full:   "True AsExpected",
+		},
+		"a failed restore test": {
+			change: func(f *facts) {
+				f.server.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Unproven: "orders: Msg 8928"}
+			},
+			want: "False RestoreUnproven",
+			says: "orders: Msg 8928",
+			full: "True AsExpected",
+		},
+		"not compared yet": {
+			change: func(f *facts) { f.of(0).Known = false },
+			want:   "Unknown BackupsUnknown",
+			says:   "shop-0",
+			full:   "Unknown BackupsUnknown",
+		},
+		"the previous archive": {
+			change: func(f *facts) { f.of(0).Archive = b },
+			want:   "Unknown BackupsUnknown",
+			says:   "policy",
+			full:   "Unknown BackupsUnknown",
+		},
+		"the previous store": {
+			change: func(f *facts) { f.of(0).Store = "old" },
+			want:   "Unknown BackupsUnknown",
+			says:   "policy",
+			full:   "Unknown BackupsUnknown",
+		},
+		"a secondary's summary": {
+			change: func(f *facts) { f.of(0).Databases = 0 },
+			want:   "Unknown BackupsUnknown",
+			says:   "",
+			full:   "Unknown BackupsUnknown",
+		},
+		"a silent primary": {
+			change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} },
+			want:   "Unknown BackupsUnknown",
+			says:   "respond",
+			full:   "",
+		},
+		"a failover": {
+			change: func(f *facts) { f.Moving = true },
+			want:   "Unknown BackupsUnknown",
+			says:   "",
+			full:   "",
+		},
+		"a silent secondary": {
+			change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} },
+			want:   "True AsExpected",
+			says:   "not checked on shop-2",
+			full:   "True AsExpected",
+		},
+		"a first full backup": {
+			change: func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 },
+			want:   "Unknown FirstBackupPending",
+			says:   "1 of 2",
+			full:   "False FullBackupMissing",
+		},
+		"a monthly full backup": {
+			change: func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) },
+			want:   "True AsExpected",
+			says:   "",
+			full:   "True AsExpected",
+		},
+		"an excluded database": {
+			change: func(f *facts) { f.Policy.Excluded = []string{"x"} },
+			want:   "True AsExpected",
+			says:   "",
+			full:   "",
+		},
+		"an older primary": {
+			change: func(f *facts) { f.age(0) },
+			want:   "False BackupsFailing",
+			says:   "kubectl mssql restart shop shop-0 -n sales",
+			full:   "",
+		},
+		"an older secondary": {
+			change: func(f *facts) { f.age(1) },
+			want:   "False ManagerTooOld",
+			says:   "restart shop shop-1",
+			full:   "True AsExpected",
+		},
+		"a spec that never worked": {
+			change: func(f *facts) {
+				f.Policy = nil
+				f.Rejected = "no Secret"
+			},
+			want: "False BackupsFailing",
+			says: "no Secret",
+			full: "",
+		},
+		"a recent clone": {
+			change: func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) },
+			want:   "False BackupConflict",
+			says:   a,
+			full:   "True AsExpected",
+		},
+		"an earlier clone": {
+			change: func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) },
+			want:   "True AsExpected",
+			says:   "",
+			full:   "True AsExpected",
+		},
+		"other software": {
+			change: func(f *facts) { f.external() },
+			want:   "True AsExpected",
+			says:   "takes no backups",
+			full:   "",
+		},
 		"no policy, older pods": {change: func(f *facts) { f.external(); f.age(0) }, want: "", says: "", full: ""},
-		"a filling log":         {change: func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") }, want: "False BackupsMissing", says: "fills", full: ""},
-		"an unknown severity":   {change: func(f *facts) { f.complain(0, "Later", "new") }, want: "False BackupsFailing", says: "new", full: "True AsExpected"},
-		"a store that was never read": {change: func(f *facts) {
-			f.of(0).Known = false
-			f.complain(0, backup.SeverityNote, "403")
-		}, want: "Unknown BackupsUnknown", says: "databases yet: 403", full: "Unknown BackupsUnknown"},
-		"an overdue full backup": {change: func(f *facts) {
-			f.of(0).LastFull = now.AddDate(0, 0, -9)
-			f.complain(0, backup.SeverityFailing, "overdue")
-		}, want: "False BackupsFailing", says: "overdue", full: "False FullBackupMissing"},
-		"the worst first": {change: func(f *facts) {
-			f.complain(0, backup.SeverityConflict, "job")
-			f.complain(1, backup.SeverityFailing, "403")
-			f.complain(2, backup.SeverityFailing, "403")
-		}, want: "False BackupsFailing", says: "403\njob", full: "True AsExpected"},
-		"a problem, then silence": {change: func(f *facts) {
-			f.complain(0, backup.SeverityFailing, "403")
-			f.store()
-			f.Replicas[0].Manager = ag.Manager{}
-		}, want: "False BackupsFailing", says: "403", full: ""},
+		"a filling log": {
+			change: func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") },
+			want:   "False BackupsMissing",
+			says:   "fills",
+			full:   "",
+		},
+		"an unknown severity": {
+			change: func(f *facts) { f.complain(0, "Later", "new") },
+			want:   "False BackupsFailing",
+			says:   "new",
+			full:   "True AsExpected",
+		},
+		"a store that was never read": {
+			change: func(f *facts) {
+				f.of(0).Known = false
+				f.complain(0, backup.SeverityNote, "403")
+			},
+			want: "Unknown BackupsUnknown",
+			says: "databases yet: 403",
+			full: "Unknown BackupsUnknown",
+		},
+		"an overdue full backup": {
+			change: func(f *facts) {
+				f.of(0).LastFull = now.AddDate(0, 0, -9)
+				f.complain(0, backup.SeverityFailing, "overdue")
+			},
+			want: "False BackupsFailing",
+			says: "overdue",
+			full: "False FullBackupMissing",
+		},
+		"the worst first": {
+			change: func(f *facts) {
+				f.complain(0, backup.SeverityConflict, "job")
+				f.complain(1, backup.SeverityFailing, "403")
+				f.complain(2, backup.SeverityFailing, "403")
+			},
+			want: "False BackupsFailing",
+			says: "403\njob",
+			full: "True AsExpected",
+		},
+		"a problem, then silence": {
+			change: func(f *facts) {
+				f.complain(0, backup.SeverityFailing, "403")
+				f.store()
+				f.Replicas[0].Manager = ag.Manager{}
+			},
+			want: "False BackupsFailing",
+			says: "403",
+			full: "",
+		},
 	} {
 		f := backedUp()
 		c.change(&f)
@@ -118,7 +246,9 @@ func TestBackupsHealthy(t *testing.T) {
 			return metav1.Condition{}, ""
 		}
 		healthy, got := find(v1alpha1.ConditionBackupsHealthy)
-		if _, full := find(v1alpha1.ConditionDatabasesBackedUp); got != c.want || full != c.full || !strings.Contains(healthy.Message, c.says) {
+		if _, full := find(v1alpha1.ConditionDatabasesBackedUp); got != c.want ||
+			full != c.full ||
+			!strings.Contains(healthy.Message, c.says) {
 			t.Errorf("%s: got %q (%s) and %q", name, got, healthy.Message, full)
 		}
 	}

@@ -24,11 +24,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// recheck is how often a user's Secret and ConfigMap are read again, unless the group rests. They are not watched, because the
-// operator lists no Secret but its own.
+// recheck is how often a user's Secret and ConfigMap are read again, unless the group rests. They are not watched,
+// because the operator lists no Secret but its own.
 const recheck = 15 * time.Second
 
-// Keeper keeps the backup objects of groups and instances, and follows their backup requests. It is safe for concurrent use.
+// Keeper keeps the backup objects of groups and instances, and follows their backup requests. It is safe
+// for concurrent use.
 type Keeper struct {
 	*kube.Client
 	// Tasks reaches the instance managers.
@@ -85,8 +86,8 @@ func (k *Keeper) Forget(kind string, name types.NamespacedName) {
 	delete(k.servers, serverKey{kind: kind, name: name})
 }
 
-// Ensure puts the policy into the scope's configuration file, after creating what that policy needs. A fault becomes a problem in
-// the scope, and the last valid policy stays in force. An error means that the file must not be written.
+// Ensure puts the policy into the scope's configuration file, after creating what that policy needs. A fault becomes a
+// problem in the scope, and the last valid policy stays in force. An error means that the file must not be written.
 func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
 		return sc.UseBackup(scope.Backup{}) // an archive begins with all of the data
@@ -148,7 +149,8 @@ func (k *Keeper) held(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 	return found
 }
 
-// validPolicy returns the policy of the spec, without an archive, and passes on its credentials. Otherwise it returns the faults.
+// validPolicy returns the policy of the spec, without an archive, and passes on its credentials.
+// Otherwise it returns the faults.
 func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.Policy) (*backup.Policy, []error) {
 	spec := sc.Server.Spec.Backup
 	policy := spec.Policy(sc.Server.Spec.Timezone)
@@ -158,7 +160,10 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 		policy.Recipient = in.recipient
 	}
 	// With an expired certificate of TDE, backups would fail instead of waiting for a valid one.
-	if e := sc.Server.Status().Encryption; policy.Encrypt && e != nil && e.Expires != nil && k.Clock.Now().Before(e.Expires.Time) {
+	if e := sc.Server.Status().Encryption; policy.Encrypt &&
+		e != nil &&
+		e.Expires != nil &&
+		k.Clock.Now().Before(e.Expires.Time) {
 		policy.Encryptor = e.Certificate
 	}
 	if in.keyErr != nil {
@@ -205,7 +210,12 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 }
 
 // withArchive adds the archive to the findings. The instance managers get no policy until a PVC records its archive.
-func (k *Keeper) withArchive(ctx context.Context, sc *scope.Scope, found scope.Backup, told *backup.Policy) scope.Backup {
+func (k *Keeper) withArchive(
+	ctx context.Context,
+	sc *scope.Scope,
+	found scope.Backup,
+	told *backup.Policy,
+) scope.Backup {
 	h := history{owner: sc.Server.UID, shown: shownArchives(sc.Server)}
 	if told != nil {
 		h.told = told.Archive
@@ -230,17 +240,22 @@ func (k *Keeper) withArchive(ctx context.Context, sc *scope.Scope, found scope.B
 	found.Policy = &policy
 	found.Earlier = r.Earlier
 	found.ConflictAt = r.ConflictAt
-	if source := restoredFrom(sc.Server, policy); source != "" && !slices.Contains(r.Earlier, source) && len(r.Earlier) < mostEarlier {
+	if source := restoredFrom(sc.Server, policy); source != "" &&
+		!slices.Contains(r.Earlier, source) &&
+		len(r.Earlier) < mostEarlier {
 		found.Earlier = append(slices.Clip(r.Earlier), source)
 	}
 	return found
 }
 
-// restoredFrom returns the archive that the server was restored from, if that is in its own store, or "". Single databases can then be
-// restored to times before that.
+// restoredFrom returns the archive that the server was restored from, if that is in its own store, or "". Single
+// databases can then be restored to times before that.
 func restoredFrom(s desired.Server, policy backup.Policy) string {
 	from, done := s.Spec.RestoreFrom, s.Status().Restore
-	if from == nil || done == nil || done.Archive == policy.Archive || !reflect.DeepEqual(from.Store.Location(), policy.Store) {
+	if from == nil ||
+		done == nil ||
+		done.Archive == policy.Archive ||
+		!reflect.DeepEqual(from.Store.Location(), policy.Store) {
 		return ""
 	}
 	return done.Archive
@@ -263,8 +278,9 @@ func report(sc *scope.Scope, faults []error, told *backup.Policy) string {
 	return faults[0].Error()
 }
 
-// policyIn returns the policy in the instance managers' configuration file, or nil. A file that cannot be parsed has none, and
-// neither has that of another resource, such as the original of one that was restored from a backup of the cluster.
+// policyIn returns the policy in the instance managers' configuration file, or nil. A file that cannot be
+// parsed has none, and neither has that of another resource, such as the original of one that was
+// restored from a backup of the cluster.
 func policyIn(ctx context.Context, from client.Reader, s desired.Server) (*backup.Policy, error) {
 	c, err := configIn(ctx, from, s)
 	return c.Backup, err

@@ -18,7 +18,12 @@ func (p *progress) named() *ag.NamedBackupTask {
 	if q.Kind == v1alpha1.RequestBackup {
 		return nil
 	}
-	return &ag.NamedBackupTask{Name: q.Backup.Name, Request: q.ID, KeepUntil: q.Backup.KeepUntil.Time, Release: q.Kind == v1alpha1.RequestReleaseBackup}
+	return &ag.NamedBackupTask{
+		Name:      q.Backup.Name,
+		Request:   q.ID,
+		KeepUntil: q.Backup.KeepUntil.Time,
+		Release:   q.Kind == v1alpha1.RequestReleaseBackup,
+	}
 }
 
 // nameRefusal says why the name in a request cannot be used.
@@ -28,21 +33,25 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 	case t == nil && p.request.Backup == (v1alpha1.NamedBackupRequest{}):
 		return "", ""
 	case t == nil:
-		return v1alpha1.ReasonInvalidAnnotation, fmt.Sprintf("a backup with a name needs a request of the kind %q", v1alpha1.RequestNamedBackup)
+		return v1alpha1.ReasonInvalidAnnotation, fmt.Sprintf("a backup with a name needs a request of the kind %q",
+			v1alpha1.RequestNamedBackup)
 	case err != nil:
 		return v1alpha1.ReasonInvalidAnnotation, err.Error()
 	case !t.Release && !t.KeepUntil.After(f.now):
 		return v1alpha1.ReasonInvalidAnnotation, "backup.keepUntil of the request must be in the future"
 	}
 	for _, r := range f.withData() {
-		if message, restart := ag.OlderManager(r, ag.LevelNamedBackups, advice.For(f.server.Namespace, f.server.Name)); message != "" {
-			return v1alpha1.ReasonManagerTooOld, sentence(message+", whose retention does not know named backups", "restart it: "+restart)
+		if message, restart := ag.OlderManager(r, ag.LevelNamedBackups,
+			advice.For(f.server.Namespace, f.server.Name)); message != "" {
+			return v1alpha1.ReasonManagerTooOld, sentence(message+", whose retention does not know named backups",
+				"restart it: "+restart)
 		}
 	}
 	return "", ""
 }
 
-// unknownManager says what a named backup waits for until the instance manager of each pod has answered once, or returns "".
+// unknownManager says what a named backup waits for until the instance manager of each pod has answered
+// once, or returns "".
 func (p *progress) unknownManager(f facts) (why string) {
 	for _, r := range f.withData() {
 		switch {
@@ -50,7 +59,8 @@ func (p *progress) unknownManager(f facts) (why string) {
 		case r.Manager.Reach == ag.ReachOK:
 			p.answered = append(p.answered, r.Name)
 		case r.Pod.Exists:
-			why = "for " + r.Name + " to respond: it may run an older instance manager, whose retention does not know named backups"
+			why = "for " + r.Name +
+				" to respond: it may run an older instance manager, whose retention does not know named backups"
 		}
 	}
 	return why

@@ -26,11 +26,31 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 		change       func(facts, *v1alpha1.Request)
 		result, says string
 	}{
-		{change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager.Level = ag.LevelBackups }, result: v1alpha1.RequestRefused, says: "ManagerTooOld shop-1"},
-		{change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.Manager{} }, result: v1alpha1.RequestRunning, says: "shop-1 to respond"},
-		{change: func(_ facts, q *v1alpha1.Request) { q.Backup.KeepUntil.Time = now }, result: v1alpha1.RequestRefused, says: "in the future"},
-		{change: func(_ facts, q *v1alpha1.Request) { q.Backup.Name = "a/b" }, result: v1alpha1.RequestRefused, says: "a/b"},
-		{change: func(_ facts, q *v1alpha1.Request) { q.Kind = v1alpha1.RequestBackup }, result: v1alpha1.RequestRefused, says: "named-backup"},
+		{
+			change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager.Level = ag.LevelBackups },
+			result: v1alpha1.RequestRefused,
+			says:   "ManagerTooOld shop-1",
+		},
+		{
+			change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.Manager{} },
+			result: v1alpha1.RequestRunning,
+			says:   "shop-1 to respond",
+		},
+		{
+			change: func(_ facts, q *v1alpha1.Request) { q.Backup.KeepUntil.Time = now },
+			result: v1alpha1.RequestRefused,
+			says:   "in the future",
+		},
+		{
+			change: func(_ facts, q *v1alpha1.Request) { q.Backup.Name = "a/b" },
+			result: v1alpha1.RequestRefused,
+			says:   "a/b",
+		},
+		{
+			change: func(_ facts, q *v1alpha1.Request) { q.Kind = v1alpha1.RequestBackup },
+			result: v1alpha1.RequestRefused,
+			says:   "named-backup",
+		},
 	} {
 		f, p := withName()
 		c.change(f, &p.request)
@@ -46,7 +66,8 @@ func TestANamedBackupGoesToTheNextPrimaryAlone(t *testing.T) {
 	f, p := withName()
 	p.round(f, ag.TaskRunning)
 	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.Manager{}, 1
-	if _, calls := p.step(f); len(calls) != 1 || *calls[0].task.Backup.Named != (ag.NamedBackupTask{Name: "old", Request: "b1", KeepUntil: now.Add(time.Hour)}) {
+	if _, calls := p.step(f); len(calls) != 1 ||
+		*calls[0].task.Backup.Named != (ag.NamedBackupTask{Name: "old", Request: "b1", KeepUntil: now.Add(time.Hour)}) {
 		t.Errorf("%+v", calls)
 	}
 	p.round(f, ag.TaskDone)

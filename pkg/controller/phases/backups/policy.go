@@ -11,7 +11,9 @@ import (
 func checkPolicy(p *backup.Policy, restoreTest string) []error {
 	var faults []error
 	for _, s := range []struct{ field, text string }{
-		{field: "fullSchedule", text: p.Full}, {field: "differentialSchedule", text: p.Differential}, {field: "restoreTest.schedule", text: restoreTest},
+		{field: "fullSchedule", text: p.Full},
+		{field: "differentialSchedule", text: p.Differential},
+		{field: "restoreTest.schedule", text: restoreTest},
 	} {
 		if _, err := cron.Parse(s.text); err != nil {
 			faults = append(faults, specErrorf("spec.backup.%s: %v", s.field, err))
@@ -21,7 +23,9 @@ func checkPolicy(p *backup.Policy, restoreTest string) []error {
 		faults = append(faults, specErrorf("spec.timezone is the time zone of the backup schedules: %v", err))
 	}
 	if _, err := age.ParseX25519Recipient(p.Recipient); p.Recipient != "" && err != nil {
-		faults = append(faults, SpecError("spec.backup.recoveryPublicKey is not a valid public key; copy it again from the output of age-keygen -y"))
+		faults = append(faults, SpecError(
+			"spec.backup.recoveryPublicKey is not a valid public key; copy it again from the output of age-keygen -y",
+		))
 	}
 	return faults
 }

@@ -13,7 +13,11 @@ import (
 
 func TestEveryFaultOfAPolicyIsNamed(t *testing.T) {
 	t.Parallel()
-	err := errors.Join(checkPolicy(&backup.Policy{Full: "daily", Differential: "0 1 31 2 *", Zone: "Mars/Olympus"}, "@weekly")...)
+	err := errors.Join(checkPolicy(&backup.Policy{
+		Full:         "daily",
+		Differential: "0 1 31 2 *",
+		Zone:         "Mars/Olympus",
+	}, "@weekly")...)
 	for _, field := range []string{"fullSchedule", "differentialSchedule", "restoreTest.schedule", "spec.timezone"} {
 		if err == nil || !strings.Contains(err.Error(), field) {
 			t.Errorf("%s is not in: %v", field, err)
@@ -39,7 +43,9 @@ func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 			secret.Data["key"] = []byte(c.private)
 		}
 		got, err := publicKeyOf(secret)
-		if got != c.want || (err != nil) != (c.want == "") || (err != nil && strings.Contains(err.Error(), "AGE-SECRET")) {
+		if got != c.want ||
+			(err != nil) != (c.want == "") ||
+			(err != nil && strings.Contains(err.Error(), "AGE-SECRET")) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}

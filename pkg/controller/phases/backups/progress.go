@@ -14,15 +14,16 @@ import (
 )
 
 const (
-	// failureSettles is how long the servers must stay as they are after a task has failed. A role change or a stop cancels
-	// backups (B4), and the operator can see the failure before its cause. The next primary then starts again.
+	// failureSettles is how long the servers must stay as they are after a task has failed. A role change or a stop
+	// cancels backups (B4), and the operator can see the failure before its cause. The next primary then starts again.
 	failureSettles = 10 * time.Second
-	// refusalLasts is how long a task is sent again to an instance manager that refuses it. That begins nothing, and the
-	// instance manager may only be behind the operator.
+	// refusalLasts is how long a task is sent again to an instance manager that refuses it. That begins nothing, and
+	// the instance manager may only be behind the operator.
 	refusalLasts = 30 * time.Second
 )
 
-// progress is how far one request has come. A new process finds it out again, because instance managers know tasks by their ID.
+// progress is how far one request has come. A new process finds it out again, because instance managers
+// know tasks by their ID.
 type progress struct {
 	request v1alpha1.Request
 	parts   map[partKey]part
@@ -108,7 +109,13 @@ func (p *progress) step(f facts) (v1alpha1.LastRequestStatus, []call) {
 }
 
 func (p *progress) answer(result, message string) v1alpha1.LastRequestStatus {
-	return v1alpha1.LastRequestStatus{ID: p.request.ID, Kind: string(p.request.Kind), Target: p.request.Target, Result: result, Message: message}
+	return v1alpha1.LastRequestStatus{
+		ID:      p.request.ID,
+		Kind:    string(p.request.Kind),
+		Target:  p.request.Target,
+		Result:  result,
+		Message: message,
+	}
 }
 
 func (p *progress) end(f facts, result, reason, message string) v1alpha1.LastRequestStatus {
@@ -118,16 +125,23 @@ func (p *progress) end(f facts, result, reason, message string) v1alpha1.LastReq
 	return a
 }
 
-// callFor returns the task for a replica. The primary's has the epoch in its ID, so that an answer from another role or grant is
-// never taken for it.
+// callFor returns the task for a replica. The primary's has the epoch in its ID, so that an answer from another role or
+// grant is never taken for it.
 func (p *progress) callFor(f facts, r *ag.Replica) call {
 	id := "backup/" + p.request.ID
 	if r.Name == f.Primary {
 		id = fmt.Sprintf("%s/%d", id, f.Epoch)
 	}
 	return call{
-		key: partKey{replica: r.Name, nonce: r.Manager.Nonce, task: id}, pod: r.Pod,
-		task: ag.Task{ID: id, Kind: ag.TaskBackup, AGUID: string(f.server.UID), Epoch: f.Epoch, Backup: &ag.BackupTask{Database: p.request.Target, Named: p.named()}},
+		key: partKey{replica: r.Name, nonce: r.Manager.Nonce, task: id},
+		pod: r.Pod,
+		task: ag.Task{
+			ID:     id,
+			Kind:   ag.TaskBackup,
+			AGUID:  string(f.server.UID),
+			Epoch:  f.Epoch,
+			Backup: &ag.BackupTask{Database: p.request.Target, Named: p.named()},
+		},
 	}
 }
 
@@ -135,7 +149,8 @@ func (p *progress) callFor(f facts, r *ag.Replica) call {
 func (f facts) refusal() (reason, why string) {
 	switch {
 	case !f.server.Spec.Backup.Managed():
-		return v1alpha1.ReasonBackupsNotManaged, "the operator takes no backups of " + f.server.Name + "; set spec.backup.store first"
+		return v1alpha1.ReasonBackupsNotManaged, "the operator takes no backups of " + f.server.Name +
+			"; set spec.backup.store first"
 	case !managed(f.Policy) && f.Rejected != "":
 		return v1alpha1.ReasonBackupsNotManaged, f.Rejected
 	}
@@ -165,7 +180,8 @@ func (f facts) hindrance() string {
 	return ""
 }
 
-// responsible returns the replicas that back up the database, or any database if it is "". If none has it, the primary says so.
+// responsible returns the replicas that back up the database, or any database if it is "". If none has
+// it, the primary says so.
 func (f facts) responsible(database string) []*ag.Replica {
 	p := f.primary()
 	has := func(r *ag.Replica) bool {
@@ -192,7 +208,9 @@ func (f facts) doneText(database string) string {
 		return text
 	}
 	text += " that is online and not excluded"
-	if unchecked := slices.DeleteFunc(f.totals().unchecked, func(name string) bool { return name == f.Primary }); len(unchecked) > 0 {
+	if unchecked := slices.DeleteFunc(f.totals().unchecked, func(name string) bool {
+		return name == f.Primary
+	}); len(unchecked) > 0 {
 		text += ", except any outside the group on " + strings.Join(unchecked, ", ") + ", from which there is no report"
 	}
 	return text

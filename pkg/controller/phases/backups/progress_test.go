@@ -12,7 +12,10 @@ import (
 )
 
 func requested(database string) *progress {
-	return &progress{request: v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup, Target: database}, parts: map[partKey]part{}}
+	return &progress{
+		request: v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup, Target: database},
+		parts:   map[partKey]part{},
+	}
 }
 
 // round gives every task the same answer, and returns the replicas that were asked.
@@ -35,10 +38,18 @@ func expect(t *testing.T, p *progress, f facts, result, says string) {
 
 func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 	t.Parallel()
-	for database, want := range map[string][]string{"": {"shop-0", "shop-2"}, "orders": {"shop-0"}, "local": {"shop-2"}, "Local": {"shop-0"}} {
+	for database, want := range map[string][]string{
+		"":       {"shop-0", "shop-2"},
+		"orders": {"shop-0"},
+		"local":  {"shop-2"},
+		"Local":  {"shop-0"},
+	} {
 		f := backedUp()
 		p := requested(database)
-		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "local"}}
+		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{
+			{Name: "orders", Grouped: true},
+			{Name: "local"},
+		}
 		if got := p.round(f, ag.TaskRunning); !slices.Equal(got, want) {
 			t.Errorf("%q: asked %v", database, got)
 		}
@@ -69,7 +80,10 @@ func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 
 func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 	t.Parallel()
-	for state, after := range map[ag.TaskState]time.Duration{ag.TaskFailed: failureSettles, ag.TaskRefused: refusalLasts} {
+	for state, after := range map[ag.TaskState]time.Duration{
+		ag.TaskFailed:  failureSettles,
+		ag.TaskRefused: refusalLasts,
+	} {
 		f := backedUp()
 		p := requested("")
 		p.round(f, state)
@@ -90,13 +104,21 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 		result, says string
 	}{
 		{change: func(f *facts) { f.external() }, result: v1alpha1.RequestRefused, says: "BackupsNotManaged"},
-		{change: func(f *facts) {
-			f.Policy = nil
-			f.Rejected = "no Secret"
-		}, result: v1alpha1.RequestRefused, says: "no Secret"},
+		{
+			change: func(f *facts) {
+				f.Policy = nil
+				f.Rejected = "no Secret"
+			},
+			result: v1alpha1.RequestRefused,
+			says:   "no Secret",
+		},
 		{change: func(f *facts) { f.age(1) }, result: v1alpha1.RequestRefused, says: "ManagerTooOld shop-1"},
 		{change: func(f *facts) { f.Policy = nil }, result: v1alpha1.RequestRunning, says: "policy"},
-		{change: func(f *facts) { f.of(0).Mode = backup.ModeExternal }, result: v1alpha1.RequestRunning, says: "policy"},
+		{
+			change: func(f *facts) { f.of(0).Mode = backup.ModeExternal },
+			result: v1alpha1.RequestRunning,
+			says:   "policy",
+		},
 		{change: func(f *facts) { f.paused = true }, result: v1alpha1.RequestRunning, says: "resumed"},
 	} {
 		f := backedUp()
@@ -113,6 +135,9 @@ func TestAWrongRequestIsRefusedAtOnce(t *testing.T) {
 	t.Parallel()
 	f := backedUp()
 	p := requested("")
-	p.note(p.callFor(f, f.primary()).key, ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrGuard, Message: "taken"}}, f.now)
+	p.note(p.callFor(f, f.primary()).key, ag.TaskAnswer{
+		State: ag.TaskFailed,
+		Error: &ag.Error{Kind: ag.ErrGuard, Message: "taken"},
+	}, f.now)
 	expect(t, p, f, v1alpha1.RequestRefused, "taken")
 }

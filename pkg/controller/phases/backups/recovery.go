@@ -18,9 +18,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the private half. It
-// creates that Secret if there is none, and never changes one that exists. before is the public key that the instance managers have, or "".
-func (k *Keeper) ensureRecoveryKey(ctx context.Context, sc *scope.Scope, before string) (public string, saved bool, err error) {
+// ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the
+// private half. It creates that Secret if there is none, and never changes one that exists. before is the public key
+// that the instance managers have, or "".
+func (k *Keeper) ensureRecoveryKey(
+	ctx context.Context,
+	sc *scope.Scope,
+	before string,
+) (public string, saved bool, err error) {
 	var secret corev1.Secret
 	name := v1alpha1.RecoverySecretName(sc.Server.Name)
 	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
@@ -40,7 +45,9 @@ func (k *Keeper) ensureRecoveryKey(ctx context.Context, sc *scope.Scope, before 
 		return "", false, fmt.Errorf("cannot create a recovery key: %w", err)
 	}
 	public = key.Recipient().String()
-	if err := k.Create(ctx, sc.Server.RecoverySecret(key.String(), public), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := k.Create(
+		ctx, sc.Server.RecoverySecret(key.String(), public), client.FieldOwner(kube.FieldManager),
+	); err != nil {
 		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
 	}
 	save := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
@@ -50,13 +57,15 @@ func (k *Keeper) ensureRecoveryKey(ctx context.Context, sc *scope.Scope, before 
 		return public, false, nil
 	}
 	k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
-		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: earlier backups need it for "+
-			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s", name, strings.TrimSpace(before+" safe"), save)
+		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
+			"earlier backups need it for "+
+			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",
+		name, strings.TrimSpace(before+" safe"), save)
 	return public, false, nil
 }
 
-// publicKeyOf returns the public half of the Secret's key. A user may put a saved key back as age-keygen prints it, or remove the
-// private half and keep it elsewhere.
+// publicKeyOf returns the public half of the Secret's key. A user may put a saved key back as age-keygen prints it, or
+// remove the private half and keep it elsewhere.
 func publicKeyOf(secret *corev1.Secret) (string, error) {
 	entry := v1alpha1.RecoveryKeyPrivate
 	parse := publicHalfOf

@@ -16,15 +16,19 @@ import (
 // askAgain is the time between two questions about a running task.
 const askAgain = 2 * time.Second
 
-// advance returns the state of the backup request in the annotation, or nil if there is none to answer. It sends the tasks in the
-// background and uses their answers in the next pass, so that an instance manager that hangs delays no failover (B4).
+// advance returns the state of the backup request in the annotation, or nil if there is none to answer.
+// It sends the tasks in the background and uses their answers in the next pass, so that an instance
+// manager that hangs delays no failover (B4).
 func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 	q := server.Unanswered(server.Request(f.server.Object()), last)
 	if q == nil || !q.Kind.OfBackups() {
 		return nil
 	}
-	if last != nil && last.Result == v1alpha1.RequestRunning && last.Kind == string(v1alpha1.RequestFailover) && f.Moving {
+	if last != nil &&
+		last.Result == v1alpha1.RequestRunning &&
+		last.Kind == string(v1alpha1.RequestFailover) &&
+		f.Moving {
 		return nil // the engine still needs status.lastRequest
 	}
 	if sc.Resource.GetGeneration() != f.server.Meta().Generation {

@@ -21,10 +21,15 @@ func (e SpecError) Error() string { return string(e) }
 
 func specErrorf(format string, args ...any) error { return SpecError(fmt.Sprintf(format, args...)) }
 
-// ResolveStore checks a store and reads the Secret and the ConfigMap that it names. The member For of the result is the store's
-// location. field names the store in messages, such as "spec.backup.store". Users' objects are not in the cache, so live must
-// read from the API server. An error is a [SpecError], unless the API server has failed.
-func ResolveStore(ctx context.Context, live client.Reader, namespace, field string, spec *v1alpha1.StoreSpec) (backup.Credentials, error) {
+// ResolveStore checks a store and reads the Secret and the ConfigMap that it names. The member For of the result is the
+// store's location. field names the store in messages, such as "spec.backup.store". Users' objects are not in the
+// cache, so live must read from the API server. An error is a [SpecError], unless the API server has failed.
+func ResolveStore(
+	ctx context.Context,
+	live client.Reader,
+	namespace, field string,
+	spec *v1alpha1.StoreSpec,
+) (backup.Credentials, error) {
 	c, err := resolveStore(ctx, live, namespace, spec)
 	var fault *store.Error
 	switch {
@@ -36,7 +41,12 @@ func ResolveStore(ctx context.Context, live client.Reader, namespace, field stri
 	return c, nil
 }
 
-func resolveStore(ctx context.Context, live client.Reader, namespace string, spec *v1alpha1.StoreSpec) (backup.Credentials, error) {
+func resolveStore(
+	ctx context.Context,
+	live client.Reader,
+	namespace string,
+	spec *v1alpha1.StoreSpec,
+) (backup.Credentials, error) {
 	c := backup.Credentials{For: spec.Location()}
 	if err := checkLocation(c.For); err != nil {
 		return c, err
@@ -71,7 +81,12 @@ func checkLocation(l backup.Location) error {
 	return err
 }
 
-func readCA(ctx context.Context, live client.Reader, namespace string, ref v1alpha1.ConfigMapKeyReference) (string, error) {
+func readCA(
+	ctx context.Context,
+	live client.Reader,
+	namespace string,
+	ref v1alpha1.ConfigMapKeyReference,
+) (string, error) {
 	var m corev1.ConfigMap
 	if err := readNamed(ctx, live, namespace, "ConfigMap", ref.Name, &m); err != nil {
 		return "", err
@@ -82,7 +97,8 @@ func readCA(ctx context.Context, live client.Reader, namespace string, ref v1alp
 		ok = true
 	}
 	if !ok {
-		return "", specErrorf("ConfigMap %s has no key %s; add it, or name another key in caConfigMapRef", ref.Name, ref.Key)
+		return "", specErrorf("ConfigMap %s has no key %s; add it, or name another key in caConfigMapRef",
+			ref.Name, ref.Key)
 	}
 	return store.ReadCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
 }

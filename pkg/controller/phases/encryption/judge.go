@@ -59,7 +59,10 @@ func (f facts) archive() (_ backup.Encryption, known bool) {
 }
 
 func (f facts) judge() scope.Encryption {
-	found := scope.Encryption{Brought: f.brought.thumbprint, Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse}}
+	found := scope.Encryption{
+		Brought:   f.brought.thumbprint,
+		Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse},
+	}
 	c := &found.Condition
 	if f.primary == nil {
 		c.Status = metav1.ConditionUnknown
@@ -71,7 +74,11 @@ func (f facts) judge() scope.Encryption {
 		found.AllBackups = a.Certificate != "" && a.Plain == 0
 		found.Plain = a.Certificate == "" || a.KnownPlain() > 0
 	}
-	found.Plain = found.Plain || slices.ContainsFunc(cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{}).Pending, func(d ag.PendingDatabase) bool { return !d.Rotating })
+	found.Plain = found.Plain ||
+		slices.ContainsFunc(
+			cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{}).Pending,
+			func(d ag.PendingDatabase) bool { return !d.Rotating },
+		)
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
 	w := f.source(newest)
 	if isNew := newest.Thumbprint != f.policy.Certificate; w.reason == "" && isNew {
@@ -92,7 +99,8 @@ func (f facts) judge() scope.Encryption {
 	return found
 }
 
-// source checks the primary's newest certificate, and that it can outlive the cluster. That is needed also after its first use.
+// source checks the primary's newest certificate, and that it can outlive the cluster. That is needed
+// also after its first use.
 func (f facts) source(newest ag.NewestCertificate) wait {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
@@ -106,18 +114,26 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 		return blocked("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
 			"which takes the two files of BACKUP CERTIFICATE and their password: %v", f.brought.secret, f.brought.fault)
 	case !managed && !f.policy.FromSecret:
-		return blocked("the certificate would exist only in this cluster. Set spec.backup.store, or bring a certificate in spec.encryption.certificateSecretRef")
+		return blocked("the certificate would exist only in this cluster. Set spec.backup.store, " +
+			"or bring a certificate in spec.encryption.certificateSecretRef")
 	case managed && (f.backup.Policy == nil || f.backup.Rejected != ""):
 		return blocked("spec.backup is not in force: %s", cmp.Or(f.backup.Rejected, "it has no archive yet"))
 	case managed && f.backup.SavedKey != f.backup.Policy.Recipient:
-		return wait{reason: v1alpha1.ReasonRecoveryKeyNotSaved, message: fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted can be restored. "+
-			"Store it elsewhere (%s), then run: %s", f.commands().RecoveryKey(), f.commands().RecoveryKeySaved())}
+		return wait{
+			reason: v1alpha1.ReasonRecoveryKeyNotSaved,
+			message: fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted "+
+				"can be restored. "+
+				"Store it elsewhere (%s), then run: %s", f.commands().RecoveryKey(), f.commands().RecoveryKeySaved()),
+		}
 	case report.Error != "":
 		return blocked("%s %s", f.primary.Name, report.Error)
-	case newest.Thumbprint == "" || newest.Thumbprint == f.policy.Replace || (f.policy.FromSecret && newest.Thumbprint != f.brought.thumbprint):
+	case newest.Thumbprint == "" ||
+		newest.Thumbprint == f.policy.Replace ||
+		(f.policy.FromSecret && newest.Thumbprint != f.brought.thumbprint):
 		return working("waiting for a new certificate on %s", f.primary.Name)
 	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(leastValidity)):
-		return blocked("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
+		return blocked("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
+			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
 			newest.Thumbprint, humanize.RFC3339(newest.Expires))
 	}
 	return wait{}
@@ -128,9 +144,11 @@ func (f facts) everywhere(newest ag.NewestCertificate) (w wait) {
 	for _, r := range f.replicas {
 		switch k := r.Manager.Keys; {
 		case r.Manager.Reach != ag.ReachOK:
-			return blocked("%s does not respond, and every data replica must have a certificate before its first use. Bring it back, or remove it", r.Name)
+			return blocked("%s does not respond, and every data replica must have a certificate before its first "+
+				"use. Bring it back, or remove it", r.Name)
 		case k == nil || k.Newest.Thumbprint != newest.Thumbprint:
-			w = working("the certificate is being copied to %s; if that lasts, see the condition %s", r.Name, v1alpha1.ConditionEncryptionKeysInSync)
+			w = working("the certificate is being copied to %s; if that lasts, see the condition %s",
+				r.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
 	}
 	return w
@@ -206,7 +224,8 @@ func (f facts) backupProgress() wait {
 	switch a, known := f.archive(); {
 	case !f.server.ServerSpec().Backup.Encrypts():
 	case !known || a.Certificate != f.policy.Certificate:
-		return working("%s has not begun to encrypt backups with the certificate 0x%s", f.primary.Name, f.policy.Certificate)
+		return working("%s has not begun to encrypt backups with the certificate 0x%s",
+			f.primary.Name, f.policy.Certificate)
 	case a.KnownPlain() > 0:
 		return working("new backups are encrypted; waiting for the first encrypted full backup of %s",
 			humanize.Count(a.KnownPlain(), "database"))

@@ -1,5 +1,6 @@
-// Package encryption decides when a certificate may encrypt databases and backups: once every data replica has it, and a copy
-// exists outside the cluster. The instance managers do the rest. It also installs a certificate that the user brings.
+// Package encryption decides when a certificate may encrypt databases and backups: once every data
+// replica has it, and a copy exists outside the cluster. The instance managers do the rest. It also
+// installs a certificate that the user brings.
 package encryption
 
 import (
@@ -71,7 +72,8 @@ func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Rep
 	}
 }
 
-// bring reads the user's Secret, and has the primary prove and install each new version of it. The relay then copies the certificate.
+// bring reads the user's Secret, and has the primary prove and install each new version of it. The relay
+// then copies the certificate.
 func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int64) brought {
 	name := sc.Server.Spec.EncryptionSecret()
 	k.mu.Lock()
@@ -99,7 +101,13 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 		b.proven = before.proven
 		b.until = f.now
 	default:
-		task := ag.Task{ID: "encryption", Kind: ag.TaskCertificate, AGUID: string(sc.Server.UID), Epoch: epoch, Certificate: &key}
+		task := ag.Task{
+			ID:          "encryption",
+			Kind:        ag.TaskCertificate,
+			AGUID:       string(sc.Server.UID),
+			Epoch:       epoch,
+			Certificate: &key,
+		}
 		b.fault = k.install(ctx, sc, f.primary, task)
 		if b.fault == nil {
 			b.proven = version
@@ -114,7 +122,10 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 	return b
 }
 
-func (k *Keeper) certificateIn(ctx context.Context, namespace, name string) (_ ag.CertificateTask, version string, _ error) {
+func (k *Keeper) certificateIn(
+	ctx context.Context,
+	namespace, name string,
+) (_ ag.CertificateTask, version string, _ error) {
 	var secret corev1.Secret
 	if err := k.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); apierrors.IsNotFound(err) {
 		return ag.CertificateTask{}, "", errors.New("it does not exist")
@@ -129,7 +140,11 @@ func (k *Keeper) certificateIn(ctx context.Context, namespace, name string) (_ a
 }
 
 func (k *Keeper) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
-	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{Key: ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}, Replica: r.Name, Pod: r.Pod}, t)
+	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
+		Key:     ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name},
+		Replica: r.Name,
+		Pod:     r.Pod,
+	}, t)
 	if err == nil && a.State != ag.TaskDone {
 		return cmp.Or(a.Error, &ag.Error{Message: r.Name + " gave no reason"})
 	}

@@ -1,7 +1,7 @@
 // Package lostvolumes finds the volumes that a running server has lost, and clears the way for new ones
 // (docs/adr/0049-lost-volumes.md).
 //
-// Find runs before PVCs and pods are created. Replace runs after it, with the engine's report, and deletes at most one pod or the
-// PVCs of one replica. Whether a copy may be given up is decided in package agops, which also takes the replica out of the commit
-// rule and joins it again.
+// Find runs before PVCs and pods are created. Replace runs after it, with the engine's report, and deletes at most one
+// pod or the PVCs of one replica. Whether a copy may be given up is decided in package agops, which also takes the
+// replica out of the commit rule and joins it again.
 package lostvolumes

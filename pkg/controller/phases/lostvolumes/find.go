@@ -78,7 +78,8 @@ func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may record the cause in lost.
+// startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may
+// record the cause in lost.
 func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
 	was := shown(sc, r.name)
 	switch {
@@ -152,18 +153,28 @@ func (r replica) lost(now time.Time) *scope.LostVolume {
 	return l
 }
 
-// lost describes the volume's loss. Its time continues that in the annotation of noted, which may be nil, for the same cause.
+// lost describes the volume's loss. Its time continues that in the annotation of noted, which may be nil,
+// for the same cause.
 func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
-	l := v1alpha1.LostVolume{Claim: v.name, Cause: string(v.loss), Node: v.node, Since: metav1.NewTime(now.UTC().Truncate(time.Second))}
+	l := v1alpha1.LostVolume{
+		Claim: v.name,
+		Cause: string(v.loss),
+		Node:  v.node,
+		Since: metav1.NewTime(now.UTC().Truncate(time.Second)),
+	}
 	if noted != nil {
-		if was := v1alpha1.ParseLostVolume(noted.Annotations); was != nil && was.Claim == l.Claim && was.Cause == l.Cause && was.Node == l.Node {
+		if was := v1alpha1.ParseLostVolume(noted.Annotations); was != nil &&
+			was.Claim == l.Claim &&
+			was.Cause == l.Cause &&
+			was.Node == l.Node {
 			l.Since = was.Since
 		}
 	}
 	return l
 }
 
-// beingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used that, so there was no log.
+// beingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used
+// that, so there was no log.
 func (r replica) beingCreated() bool {
 	data := r.copy[0]
 	return len(r.copy) > 1 && r.copy[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
@@ -178,13 +189,20 @@ func (r replica) cleared() bool {
 
 // mayHaveCopy reports whether other replicas could be seeded from this one, now or when its node is back.
 func (r replica) mayHaveCopy() bool {
-	gone := slices.ContainsFunc(r.copy, func(v volume) bool { return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone })
+	gone := slices.ContainsFunc(r.copy, func(v volume) bool {
+		return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone
+	})
 	return !r.witness && (!gone || (r.pod != nil && r.pod.DeletionTimestamp == nil))
 }
 
-// note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets the time of
-// the loss survive a restart of the operator.
-func (k *Keeper) note(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, lost *scope.LostVolume) {
+// note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets
+// the time of the loss survive a restart of the operator.
+func (k *Keeper) note(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	lost *scope.LostVolume,
+) {
 	if claim == nil || claim.DeletionTimestamp != nil {
 		return
 	}
@@ -214,7 +232,8 @@ func tellInstance(sc *scope.Scope, lost *scope.LostVolume) {
 	lost.Blocked = true
 	lost.Next = "The operator does not start the instance on an empty volume. " + scope.RestoreAdvice(sc.Server)
 	if lost.Pod != nil && lost.Pod.DeletionTimestamp == nil && lost.Loss() != ag.VolumeNodeGone {
-		lost.Next = "The server loses its data when its pod stops, so the operator keeps that pod. Back up the databases now. " +
+		lost.Next = "The server loses its data when its pod stops, so the operator keeps that pod. " +
+			"Back up the databases now. " +
 			"More: " + advice.Explain(v1alpha1.ReasonVolumeLost)
 	}
 	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: lost.Message()})

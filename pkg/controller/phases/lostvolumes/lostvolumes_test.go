@@ -67,7 +67,8 @@ func newWorld(t *testing.T) *world {
 			claim.Annotations = map[string]string{v1alpha1.AnnotationLastPod: `{"uid":"p"}`}
 			claim.Spec.VolumeName = claim.Name
 			claim.Status.Phase = corev1.ClaimBound
-			w.must(errors.Join(w.Create(t.Context(), claim), w.Create(t.Context(), local(claim.Name, corev1.LabelHostname, "node-"+name))))
+			w.must(errors.Join(w.Create(t.Context(), claim),
+				w.Create(t.Context(), local(claim.Name, corev1.LabelHostname, "node-"+name))))
 		}
 	}
 	w.restart()
@@ -76,24 +77,39 @@ func newWorld(t *testing.T) *world {
 
 func local(name, key, value string) *corev1.PersistentVolume {
 	v := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	v.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: key, Operator: corev1.NodeSelectorOpIn, Values: []string{value}}},
-	}}}}
+	v.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
+		Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+			MatchExpressions: []corev1.NodeSelectorRequirement{{
+				Key:      key,
+				Operator: corev1.NodeSelectorOpIn,
+				Values:   []string{value},
+			}},
+		}}},
+	}
 	return v
 }
 
 // restart replaces the operator by one that remembers nothing.
 func (w *world) restart() {
-	operator := interceptor.NewClient(w.Client.(client.WithWatch), interceptor.Funcs{ //nolint:forcetypeassert // a fake client
-		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
-			if !w.right {
-				w.refused++
-				return apierrors.NewForbidden(corev1.Resource("persistentvolumeclaims"), o.GetName(), errors.New("no"))
-			}
-			return c.Delete(ctx, o, opts...)
+	operator := interceptor.NewClient(
+		w.Client.(client.WithWatch),
+		interceptor.Funcs{ //nolint:forcetypeassert // a fake client
+			Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
+				if !w.right {
+					w.refused++
+					return apierrors.NewForbidden(
+						corev1.Resource("persistentvolumeclaims"),
+						o.GetName(),
+						errors.New("no"),
+					)
+				}
+				return c.Delete(ctx, o, opts...)
+			},
 		},
-	})
-	w.keeper = &Keeper{Client: &kube.Client{Client: operator, Live: operator, Recorder: &events.FakeRecorder{}, Clock: w.clock}}
+	)
+	w.keeper = &Keeper{
+		Client: &kube.Client{Client: operator, Live: operator, Recorder: &events.FakeRecorder{}, Clock: w.clock},
+	}
 }
 
 func (w *world) meta(name string) metav1.ObjectMeta {
@@ -136,7 +152,10 @@ func (w *world) unbind(name string) {
 func (w *world) pass() *scope.Scope {
 	sc := scope.New(desired.For(w.group), w.group)
 	w.must(w.keeper.Find(w.t.Context(), sc))
-	pods, _, err := state.Cluster{Reader: w}.Pods(w.t.Context(), ag.Key{Namespace: w.group.Namespace, Name: w.group.Name}, sc.Server.Replicas)
+	pods, _, err := state.Cluster{Reader: w}.Pods(w.t.Context(), ag.Key{
+		Namespace: w.group.Namespace,
+		Name:      w.group.Name,
+	}, sc.Server.Replicas)
 	w.must(err)
 	for i := range pods {
 		w.report.Snapshot.Replicas[i].Pod.VolumeLoss = pods[i].VolumeLoss
@@ -157,7 +176,9 @@ func (w *world) expect(says string, blocked bool, left ...string) {
 	if !strings.Contains(lost.Message(), says) || lost.Blocked != blocked {
 		w.t.Errorf("got %q (blocked: %t), want %q (%t)", lost.Message(), lost.Blocked, says, blocked)
 	}
-	got := slices.DeleteFunc([]string{"data", "log", "tempdb"}, func(kind string) bool { return w.claim(kind+"-shop-2") == nil })
+	got := slices.DeleteFunc([]string{"data", "log", "tempdb"}, func(kind string) bool {
+		return w.claim(kind+"-shop-2") == nil
+	})
 	if !slices.Equal(got, left) {
 		w.t.Errorf("the PVCs %v are left, want %v", got, left)
 	}
@@ -170,14 +191,35 @@ func TestANodeThatIsGone(t *testing.T) {
 		change func(*world)
 		later  string
 	}{
-		"without automaticReseed": {change: func(w *world) { w.group.Spec.AutomaticReseed = false }, later: "kubectl mssql reinit shop shop-2 -n sales"},
-		"it may hold more":        {change: func(w *world) { w.report.Authority.Notes.MayHoldMore = []string{"shop-2"} }, later: "forced failover"},
-		"its server is connected": {change: func(w *world) { w.report.Snapshot.Replicas[2].Remote.Connected = true }, later: "still connected"},
-		"there is no primary":     {change: func(w *world) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving }, later: "there is no primary"},
-		"without the right":       {change: func(w *world) { w.right = false }, later: "kubectl mssql reinit shop shop-2 -n sales"},
-		"it has a database outside the group": {change: func(w *world) {
-			w.group.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "own", Replicas: []string{"shop-2"}}}
-		}, later: "database own"},
+		"without automaticReseed": {
+			change: func(w *world) { w.group.Spec.AutomaticReseed = false },
+			later:  "kubectl mssql reinit shop shop-2 -n sales",
+		},
+		"it may hold more": {
+			change: func(w *world) { w.report.Authority.Notes.MayHoldMore = []string{"shop-2"} },
+			later:  "forced failover",
+		},
+		"its server is connected": {
+			change: func(w *world) { w.report.Snapshot.Replicas[2].Remote.Connected = true },
+			later:  "still connected",
+		},
+		"there is no primary": {
+			change: func(w *world) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving },
+			later:  "there is no primary",
+		},
+		"without the right": {
+			change: func(w *world) { w.right = false },
+			later:  "kubectl mssql reinit shop shop-2 -n sales",
+		},
+		"it has a database outside the group": {
+			change: func(w *world) {
+				w.group.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{
+					Name:     "own",
+					Replicas: []string{"shop-2"},
+				}}
+			},
+			later: "database own",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -218,11 +260,20 @@ func TestANodeThatIsGone(t *testing.T) {
 func TestOnlyAVolumeOfOneNodeIsLocal(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]string{
-		corev1.LabelHostname: "x", "topology.topolvm.io/node": "x", "openebs.io/nodename": "x",
-		corev1.LabelTopologyZone: "", "topology.ebs.csi.aws.com/zone": "", "example.com/hostname": "",
+		corev1.LabelHostname:            "x",
+		"topology.topolvm.io/node":      "x",
+		"openebs.io/nodename":           "x",
+		corev1.LabelTopologyZone:        "",
+		"topology.ebs.csi.aws.com/zone": "",
+		"example.com/hostname":          "",
 	} {
 		w := newWorld(t)
-		renamed := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "x.example.com", Labels: map[string]string{"example.com/hostname": "x"}}}
+		renamed := &corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{
+				Name:   "x.example.com",
+				Labels: map[string]string{"example.com/hostname": "x"},
+			},
+		}
 		w.must(errors.Join(w.Create(t.Context(), local("v", key, "x")), w.Create(t.Context(), renamed)))
 		if got, err := w.keeper.readGoneNode(t.Context(), "v"); got != want || err != nil {
 			t.Errorf("%s: got %q (%v), want %q", key, got, err, want)
@@ -236,9 +287,18 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 		lose func(*world)
 		left []string
 	}{
-		"the data PVC is deleted": {lose: func(w *world) { w.deleteClaims("data-shop-2") }, left: []string{"log", "tempdb"}},
-		"the log PVC is deleted":  {lose: func(w *world) { w.deleteClaims("log-shop-2") }, left: []string{"data", "tempdb"}},
-		"the log PVC is Lost":     {lose: func(w *world) { w.unbind("log-shop-2") }, left: []string{"data", "log", "tempdb"}},
+		"the data PVC is deleted": {
+			lose: func(w *world) { w.deleteClaims("data-shop-2") },
+			left: []string{"log", "tempdb"},
+		},
+		"the log PVC is deleted": {
+			lose: func(w *world) { w.deleteClaims("log-shop-2") },
+			left: []string{"data", "tempdb"},
+		},
+		"the log PVC is Lost": {
+			lose: func(w *world) { w.unbind("log-shop-2") },
+			left: []string{"data", "log", "tempdb"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -246,7 +306,8 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 			c.lose(w)
 			w.report.Authority.Notes.MayHoldMore = []string{"shop-2"}
 			w.expect("keeps its PVCs, because it may have commits", true, c.left...)
-			if sc := w.pass(); !sc.Withholds("shop-2", v1alpha1.VolumeData) || !sc.Withholds("shop-2", v1alpha1.VolumeLog) {
+			if sc := w.pass(); !sc.Withholds("shop-2", v1alpha1.VolumeData) ||
+				!sc.Withholds("shop-2", v1alpha1.VolumeLog) {
 				t.Error("an empty volume is created beside the other one")
 			}
 			w.report.Authority.Notes.MayHoldMore = nil
@@ -266,7 +327,8 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 	w := newWorld(t)
 	w.unbind("tempdb-shop-2")
 	w.right = false
-	if sc := w.pass(); len(sc.Problems) != 1 || !strings.Contains(sc.Problems[0].Message, "kubectl delete pvc tempdb-shop-2 -n sales") {
+	if sc := w.pass(); len(sc.Problems) != 1 ||
+		!strings.Contains(sc.Problems[0].Message, "kubectl delete pvc tempdb-shop-2 -n sales") {
 		t.Errorf("without the right: %v", sc.Problems)
 	}
 	w.right = true

@@ -14,11 +14,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// home is a node that can use a local volume: the one whose label has this value or, without a label, the one of this name.
+// home is a node that can use a local volume: the one whose label has this value or, without a label, the
+// one of this name.
 type home struct{ label, value string }
 
-// homes returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not local: a zone
-// without nodes gets new ones.
+// homes returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not local: a
+// zone without nodes gets new ones.
 func homes(volume *corev1.PersistentVolume) []home {
 	affinity := volume.Spec.NodeAffinity
 	if affinity == nil || affinity.Required == nil {
@@ -32,7 +33,10 @@ func homes(volume *corev1.PersistentVolume) []home {
 			return nil
 		}
 		for _, value := range requirements[i].Values {
-			all = append(all, home{label: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField), value: value})
+			all = append(all, home{
+				label: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField),
+				value: value,
+			})
 		}
 	}
 	return all
@@ -41,8 +45,8 @@ func homes(volume *corev1.PersistentVolume) []home {
 // OnOneNode reports whether only one node can use a volume.
 func OnOneNode(volume *corev1.PersistentVolume) bool { return len(homes(volume)) == 1 }
 
-// namesNodes recognizes the node's name, the label kubernetes.io/hostname, and the labels of CSI drivers for local disks, such as
-// topology.topolvm.io/node and openebs.io/nodename.
+// namesNodes recognizes the node's name, the label kubernetes.io/hostname, and the labels of CSI drivers for local
+// disks, such as topology.topolvm.io/node and openebs.io/nodename.
 func namesNodes(r corev1.NodeSelectorRequirement) bool {
 	keys := []string{metav1.ObjectNameField, "hostname", "node", "nodename", "nodeid"}
 	return r.Operator == corev1.NodeSelectorOpIn && slices.Contains(keys, strings.ToLower(path.Base(r.Key)))
@@ -53,8 +57,8 @@ func (k *Keeper) nodeExists(ctx context.Context, name string) bool {
 	return !apierrors.IsNotFound(k.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
 }
 
-// goneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot be read,
-// the answer is the one that the PVC's annotation has.
+// goneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot
+// be read, the answer is the one that the PVC's annotation has.
 func (k *Keeper) goneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""

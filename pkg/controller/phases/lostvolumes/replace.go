@@ -41,8 +41,15 @@ const (
 // RemovePod deletes a pod and records why.
 type RemovePod func(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error
 
-// Replace records what each lost volume of a group waits for. With act, it takes at most one step, and reports whether it did.
-func (k *Keeper) Replace(ctx context.Context, sc *scope.Scope, report *agops.Report, act bool, removePod RemovePod) (acted bool, err error) {
+// Replace records what each lost volume of a group waits for. With act, it takes at most one step, and
+// reports whether it did.
+func (k *Keeper) Replace(
+	ctx context.Context,
+	sc *scope.Scope,
+	report *agops.Report,
+	act bool,
+	removePod RemovePod,
+) (acted bool, err error) {
 	g := sc.Server.Group
 	for _, name := range slices.Backward(sc.Server.Replicas) {
 		lost := sc.Lost[name]
@@ -72,7 +79,14 @@ func (k *Keeper) Replace(ctx context.Context, sc *scope.Scope, report *agops.Rep
 }
 
 // plan returns the next step for a lost volume, and records in lost what it waits for otherwise.
-func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostVolume, primaryUp bool, hold agops.Hold, now time.Time) step {
+func plan(
+	g *v1alpha1.SQLServerAvailabilityGroup,
+	name string,
+	lost *scope.LostVolume,
+	primaryUp bool,
+	hold agops.Hold,
+	now time.Time,
+) step {
 	if hold.Why == "" {
 		hold = outsideDatabase(g, name)
 	}
@@ -89,17 +103,23 @@ func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostV
 	case !primaryUp:
 		lost.Next = "The operator keeps what is left of its copy, because there is no primary"
 	case hold.Why == agops.LastCopy:
-		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. The group loses its databases when that pod stops. "+
-			"Back them up now, and add a replica: %s", hold.Why, advice.For(g.Namespace, g.Name).Scale(len(g.Replicas())+1))
+		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
+			"The group loses its databases when that pod stops. "+
+			"Back them up now, and add a replica: %s",
+			hold.Why, advice.For(g.Namespace, g.Name).Scale(len(g.Replicas())+1))
 	case hold.Person && claims:
-		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s", hold.Why, reinit(g, name))
+		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
+			hold.Why, reinit(g, name))
 	case hold.Person:
-		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. The replica loses its data when that pod stops. If that is acceptable: %s",
+		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
+			"The replica loses its data when that pod stops. If that is acceptable: %s",
 			hold.Why, advice.On(g.Namespace, "pod", name).Delete())
 	case nodeGone && !g.Spec.AutomaticReseed:
-		lost.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " + reinit(g, name)
+		lost.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
+			reinit(g, name)
 	case nodeGone && now.Before(due):
-		lost.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. If its machine is off, you can do that now: %s",
+		lost.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
+			"If its machine is off, you can do that now: %s",
 			humanize.RFC3339(due), reinit(g, name))
 	case hold.Why != "":
 		lost.Next = "The operator waits with its replacement, because " + hold.Why
@@ -114,8 +134,8 @@ func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostV
 	return stepNone
 }
 
-// outsideDatabase holds a replica that has a database outside the group. The status knows that of a replica that does not
-// respond, too.
+// outsideDatabase holds a replica that has a database outside the group. The status knows that of a
+// replica that does not respond, too.
 func outsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.Hold {
 	for _, d := range g.Status.OutsideDatabases {
 		if slices.Contains(d.Replicas, name) {
@@ -137,9 +157,17 @@ func (k *Keeper) lacksRight(sc *scope.Scope) bool {
 }
 
 // deleteClaims deletes these PVCs, unless they have changed since they were read: one that was Lost may be bound again.
-func (k *Keeper) deleteClaims(ctx context.Context, sc *scope.Scope, claims []*corev1.PersistentVolumeClaim, why string) error {
+func (k *Keeper) deleteClaims(
+	ctx context.Context,
+	sc *scope.Scope,
+	claims []*corev1.PersistentVolumeClaim,
+	why string,
+) error {
 	for _, claim := range claims {
-		switch err := k.Delete(ctx, claim.DeepCopy(), client.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion}); {
+		switch err := k.Delete(ctx, claim.DeepCopy(), client.Preconditions{
+			UID:             &claim.UID,
+			ResourceVersion: &claim.ResourceVersion,
+		}); {
 		case apierrors.IsForbidden(err):
 			k.forbidden.Store(sc.Server.Namespace, k.Clock.Now())
 			return errNoRight
@@ -149,7 +177,8 @@ func (k *Keeper) deleteClaims(ctx context.Context, sc *scope.Scope, claims []*co
 		case err != nil:
 			return fmt.Errorf("delete PVC %s: %w", claim.Name, err)
 		}
-		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete", "deleted PVC %s to replace it: %s", claim.Name, why)
+		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
+			"deleted PVC %s to replace it: %s", claim.Name, why)
 	}
 	sc.Requeue(scope.AfterWrite)
 	return nil

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica keeps its copy.
+// replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica
+// keeps its copy.
 // While that is lost too, it only notes the loss.
 func (k *Keeper) replaceScratch(ctx context.Context, sc *scope.Scope, r replica) {
 	for _, v := range r.scratch {
@@ -38,7 +39,9 @@ func (k *Keeper) deleteScratch(ctx context.Context, sc *scope.Scope, replica str
 	sc.Requeue(scope.InputRecheck)
 	lost.Next = "No database is on it. To get a new one: " + advice.On(sc.Server.Namespace, "pvc", v.name).Delete()
 	// A node that comes back would bring back the backups on its disk.
-	waits := v.kind == v1alpha1.VolumeBackup && v.loss == ag.VolumeNodeGone && k.Clock.Since(lost.Since.Time) < NodePatience
+	waits := v.kind == v1alpha1.VolumeBackup &&
+		v.loss == ag.VolumeNodeGone &&
+		k.Clock.Since(lost.Since.Time) < NodePatience
 	if !waits && !sc.Paused && !sc.Fatal && !k.lacksRight(sc) {
 		err := k.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{v.claim}, "its volume is lost")
 		if err == nil {

@@ -77,7 +77,8 @@ func (f Facts) noTarget() string {
 	if slices.ContainsFunc(f.Cluster, f.couldTakeOver) {
 		return ""
 	}
-	return "no other node is Ready that reaches the volumes and fits the pod's selector, affinity and tolerations. Add one in the zone of the volumes" + f.needRestart()
+	return "no other node is Ready that reaches the volumes and fits the pod's selector, affinity and tolerations. " +
+		"Add one in the zone of the volumes" + f.needRestart()
 }
 
 func (f Facts) needRestart() string {
@@ -85,7 +86,8 @@ func (f Facts) needRestart() string {
 	if len(nodes) == 0 {
 		return ""
 	}
-	return ". These nodes may still have the volumes mounted, and can be used again after a reboot: " + humanize.Names(nodes)
+	return ". These nodes may still have the volumes mounted, and can be used again after a reboot: " +
+		humanize.Names(nodes)
 }
 
 // noteAttachments records the attachments of the pod. The absence of one that was never seen proves nothing.
@@ -93,7 +95,8 @@ func (d *Decision) noteAttachments(f Facts) {
 	responds := f.Manager.PodUID == string(f.Pod.UID)
 	if responds && f.Manager.Level < ag.LevelMoves {
 		d.Record.Attachments = nil
-		d.Obstacle = "the pod runs an older instance manager. Replace it: " + advice.For(f.Pod.Namespace, f.Pod.Spec.Subdomain).Restart()
+		d.Obstacle = "the pod runs an older instance manager. Replace it: " +
+			advice.For(f.Pod.Namespace, f.Pod.Spec.Subdomain).Restart()
 	}
 	if d.Obstacle != "" {
 		return
@@ -101,11 +104,16 @@ func (d *Decision) noteAttachments(f Facts) {
 	node := workload.ViewNode(f.Nodes[f.Last.Node])
 	mount := workload.Mount{Node: f.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
 	for _, v := range f.Volumes {
-		if !node.Exists || !attached(f.Attachments[v.Attachment]) || (workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0) {
+		if !node.Exists ||
+			!attached(f.Attachments[v.Attachment]) ||
+			(workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0) {
 			d.Again = scope.InputRecheck
 			return
 		}
-		mount.Attachments = append(mount.Attachments, workload.Attachment{Name: v.Attachment, Class: v.PV.Spec.StorageClassName})
+		mount.Attachments = append(mount.Attachments, workload.Attachment{
+			Name:  v.Attachment,
+			Class: v.PV.Spec.StorageClassName,
+		})
 	}
 	d.Record.Attachments = mount.Attachments
 	d.Mounts = append(slices.DeleteFunc(d.Mounts, func(m workload.Mount) bool { return m.Node == mount.Node }), mount)
@@ -114,7 +122,9 @@ func (d *Decision) noteAttachments(f Facts) {
 // provable reports whether the absence of the recorded attachments would prove that the old server cannot write.
 func (d *Decision) provable(f Facts) bool {
 	if len(d.Record.Attachments) == 0 {
-		d.Obstacle = cmp.Or(d.Obstacle, "the operator never saw the volumes of this pod attached to node "+f.Last.Node+", so a detach proves nothing")
+		d.Obstacle = cmp.Or(d.Obstacle,
+			"the operator never saw the volumes of this pod attached to node "+f.Last.Node+
+				", so a detach proves nothing")
 	}
 	for _, a := range d.Record.Attachments {
 		d.Obstacle = cmp.Or(d.Obstacle, f.unvouched(a.Class))
@@ -142,10 +152,12 @@ func (d *Decision) begin(f Facts) {
 	overdue := f.Pod.DeletionTimestamp != nil && !f.Now.Before(f.Pod.DeletionTimestamp.Time)
 	switch {
 	case f.Nodes[f.Last.Node] != nil && f.NotReadyFor < after:
-		d.Step = fmt.Sprintf("node %s is not Ready; the instance moves if that lasts for %s", f.Last.Node, humanize.Age(after))
+		d.Step = fmt.Sprintf("node %s is not Ready; the instance moves if that lasts for %s",
+			f.Last.Node, humanize.Age(after))
 		d.Again = min(waiting, after-f.NotReadyFor)
 	case f.Manager.PodUID == string(f.Pod.UID) && !overdue:
-		d.Step = "node " + f.Last.Node + " is not Ready, but the instance manager there responds; the instance moves when that ends, " +
+		d.Step = "node " + f.Last.Node +
+			" is not Ready, but the instance manager there responds; the instance moves when that ends, " +
 			"or when Kubernetes has evicted the pod, by default after five minutes"
 	default:
 		d.Force = true
@@ -170,14 +182,18 @@ func (d *Decision) awaitDetach(f Facts) {
 		case a == nil:
 			continue
 		case a.DeletionTimestamp != nil:
-			d.Step = "the storage driver is detaching the volumes from node " + f.Last.Node + ". Never remove the attachment's finalizer: " +
+			d.Step = "the storage driver is detaching the volumes from node " + f.Last.Node +
+				". Never remove the attachment's finalizer: " +
 				"two servers could destroy the volume. If it takes long: " + advice.DescribeAttachment(a.Name)
 		case workload.ViewNode(f.Nodes[f.Last.Node]).Ready:
-			d.Step = "waiting for node " + f.Last.Node + " to stop the old server and unmount its volumes. If it takes long, delete other pods that use them, or restart the node"
+			d.Step = "waiting for node " + f.Last.Node + " to stop the old server and unmount its volumes. " +
+				"If it takes long, delete other pods that use them, or restart the node"
 		default:
-			d.Step = "waiting for Kubernetes to detach the volumes from node " + f.Last.Node + ". It does so six minutes after the pod's deletion, unless the cluster has turned that off"
+			d.Step = "waiting for Kubernetes to detach the volumes from node " + f.Last.Node +
+				". It does so six minutes after the pod's deletion, unless the cluster has turned that off"
 			if f.Nodes[f.Last.Node] != nil {
-				d.Step += ". If the machine is certainly powered off, end the wait: " + advice.TaintOutOfService(f.Last.Node)
+				d.Step += ". If the machine is certainly powered off, end the wait: " +
+					advice.TaintOutOfService(f.Last.Node)
 			}
 		}
 		return

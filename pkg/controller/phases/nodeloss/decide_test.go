@@ -17,21 +17,33 @@ import (
 // running is an instance on node a, whose attachment is not recorded yet.
 func running() Facts {
 	f := Facts{
-		Now: time.Unix(1e9, 0), Spec: &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
-		Last: workload.LastPod{UID: "pod", Node: "a"}, Manager: ag.Manager{PodUID: "pod", Level: ag.LevelMoves},
-		Pod:         &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{NodeName: "a"}},
-		Volumes:     []Volume{{Claim: "data", Attachment: "va", PV: &corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{StorageClassName: "disk"}}}},
-		Classes:     map[string]*storagev1.StorageClass{"disk": {Provisioner: "driver"}},
-		Attachments: map[string]*storagev1.VolumeAttachment{"va": {Status: storagev1.VolumeAttachmentStatus{Attached: true}}},
+		Now:     time.Unix(1e9, 0),
+		Spec:    &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
+		Last:    workload.LastPod{UID: "pod", Node: "a"},
+		Manager: ag.Manager{PodUID: "pod", Level: ag.LevelMoves},
+		Pod:     &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{NodeName: "a"}},
+		Volumes: []Volume{{
+			Claim:      "data",
+			Attachment: "va",
+			PV:         &corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{StorageClassName: "disk"}},
+		}},
+		Classes: map[string]*storagev1.StorageClass{"disk": {Provisioner: "driver"}},
+		Attachments: map[string]*storagev1.VolumeAttachment{
+			"va": {Status: storagev1.VolumeAttachmentStatus{Attached: true}},
+		},
 	}
-	f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}}
 	f.Volumes[0].PV.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: "driver"}
 	f.Classes["disk"].Annotations = map[string]string{v1alpha1.AnnotationDetachFences: "true"}
 	f.Attachments["va"].Finalizers = []string{"attacher"}
 	for _, name := range []string{"a", "b"} {
 		f.Cluster = append(f.Cluster, corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"zone": name}},
-			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+			Status: corev1.NodeStatus{
+				Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
+			},
 		})
 	}
 	f.Nodes = map[string]*corev1.Node{"a": &f.Cluster[0]}
@@ -40,9 +52,15 @@ func running() Facts {
 
 func only(label string) func(*Facts) {
 	return func(f *Facts) {
-		f.Volumes[0].PV.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: label, Operator: corev1.NodeSelectorOpIn, Values: []string{"a"}}},
-		}}}}
+		f.Volumes[0].PV.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
+			Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+				MatchExpressions: []corev1.NodeSelectorRequirement{{
+					Key:      label,
+					Operator: corev1.NodeSelectorOpIn,
+					Values:   []string{"a"},
+				}},
+			}}},
+		}
 	}
 }
 
@@ -54,16 +72,32 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 	}{
 		{obstacle: "", moves: true, change: func(*Facts) {}},
 		{obstacle: "no other node", moves: true, change: only("zone")},
-		{obstacle: "no other node", moves: true, change: func(f *Facts) {
-			f.Cluster[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
-		}},
-		{obstacle: "no other node", moves: true, change: func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} }},
+		{
+			obstacle: "no other node",
+			moves:    true,
+			change: func(f *Facts) {
+				f.Cluster[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
+			},
+		},
+		{
+			obstacle: "no other node",
+			moves:    true,
+			change:   func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} },
+		},
 		{obstacle: "local to its node", moves: false, change: only(corev1.LabelHostname)},
 		{obstacle: "not a CSI volume", moves: false, change: func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil }},
-		{obstacle: "not that of its StorageClass", moves: false, change: func(f *Facts) { f.Volumes[0].PV.Spec.CSI.Driver = "other" }},
-		{obstacle: "several nodes", moves: false, change: func(f *Facts) {
-			f.Volumes[0].PV.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
-		}},
+		{
+			obstacle: "not that of its StorageClass",
+			moves:    false,
+			change:   func(f *Facts) { f.Volumes[0].PV.Spec.CSI.Driver = "other" },
+		},
+		{
+			obstacle: "several nodes",
+			moves:    false,
+			change: func(f *Facts) {
+				f.Volumes[0].PV.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
+			},
+		},
 		{obstacle: "was deleted", moves: false, change: func(f *Facts) { f.Classes = nil }},
 		{obstacle: "has not confirmed", moves: false, change: func(f *Facts) { f.Classes["disk"].Annotations = nil }},
 		{obstacle: "not attached", moves: false, change: func(f *Facts) { f.Attachments = nil }},
@@ -96,10 +130,19 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 		stays  bool
 	}{
 		"Ready throughout": {change: func(*corev1.Node) {}, stays: false},
-		"rebooted":         {change: func(n *corev1.Node) { n.Status = corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{BootID: "2"}} }, stays: false},
-		"NotReady":         {change: func(n *corev1.Node) { n.Status.Conditions = nil }, stays: true},
-		"Ready again":      {change: func(n *corev1.Node) { n.Status.Conditions[0].LastTransitionTime = metav1.Unix(1e9, 0) }, stays: true},
-		"out of service":   {change: func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}} }, stays: true},
+		"rebooted": {
+			change: func(n *corev1.Node) { n.Status = corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{BootID: "2"}} },
+			stays:  false,
+		},
+		"NotReady": {change: func(n *corev1.Node) { n.Status.Conditions = nil }, stays: true},
+		"Ready again": {
+			change: func(n *corev1.Node) { n.Status.Conditions[0].LastTransitionTime = metav1.Unix(1e9, 0) },
+			stays:  true,
+		},
+		"out of service": {
+			change: func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}} },
+			stays:  true,
+		},
 	} {
 		f := running()
 		f.Nodes["a"].Status.NodeInfo.BootID = "1"

@@ -28,7 +28,8 @@ type Facts struct {
 	Placement corev1.PodSpec
 	Manager   ag.Manager
 	Volumes   []Volume
-	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that Last, Mounts or Volumes names.
+	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that Last,
+	// Mounts or Volumes names.
 	Classes     map[string]*storagev1.StorageClass
 	Attachments map[string]*storagev1.VolumeAttachment
 	Nodes       map[string]*corev1.Node
@@ -52,8 +53,10 @@ func (f Facts) unvouched(name string) string {
 	case class == nil:
 		return "a volume has no StorageClass, or its class " + advice.Quote(name) + " was deleted"
 	case class.Annotations[v1alpha1.AnnotationDetachFences] != "true":
-		return "the cluster's administrator has not confirmed that a detach cuts a node off from the volumes of StorageClass " + name +
-			". A wrong confirmation lets two servers destroy a volume. To confirm it: " + advice.AnnotateStorageClass(name, v1alpha1.AnnotationDetachFences)
+		return "the cluster's administrator has not confirmed that a detach cuts a node off from the volumes " +
+			"of StorageClass " + name +
+			". A wrong confirmation lets two servers destroy a volume. To confirm it: " +
+			advice.AnnotateStorageClass(name, v1alpha1.AnnotationDetachFences)
 	}
 	return ""
 }
@@ -68,7 +71,8 @@ func (f Facts) unfit(v Volume) string {
 	case spec.CSI == nil:
 		return subject + " is not a CSI volume, and its StorageClass cannot change. Create a StorageClass whose " +
 			"provisioner is a CSI driver, and restore or import the databases into a new instance on it"
-	case slices.Contains(spec.AccessModes, corev1.ReadWriteMany) || slices.Contains(spec.AccessModes, corev1.ReadOnlyMany):
+	case slices.Contains(spec.AccessModes, corev1.ReadWriteMany) ||
+		slices.Contains(spec.AccessModes, corev1.ReadOnlyMany):
 		return subject + " can be attached to several nodes at once"
 	case class != nil && class.Provisioner != spec.CSI.Driver:
 		return subject + " has the driver " + spec.CSI.Driver + ", which is not that of its StorageClass"
@@ -93,18 +97,27 @@ func (f Facts) stale() (nodes []string) {
 	return nodes
 }
 
-// unmounted reports whether a mount has certainly ended. The node's volumesInUse cannot tell: a kubelet that restarts after a
-// forced detach leaves the volume out while it is still mounted.
+// unmounted reports whether a mount has certainly ended. The node's volumesInUse cannot tell: a kubelet that restarts
+// after a forced detach leaves the volume out while it is still mounted.
 func (f Facts) unmounted(m workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[m.Node])
-	return m.Rebooted(node) || (!m.Stale(node) && !slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool { return f.Attachments[a.Name] != nil }))
+	return m.Rebooted(node) ||
+		(!m.Stale(node) &&
+			!slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool {
+				return f.Attachments[a.Name] != nil
+			}))
 }
 
-// couldTakeOver reports whether another node could run the instance, leaving aside its free resources and its other pods.
+// couldTakeOver reports whether another node could run the instance, leaving aside its free resources and
+// its other pods.
 func (f Facts) couldTakeOver(n corev1.Node) bool {
 	unreachable := func(volume *corev1.NodeSelector) bool { return !placement.Selects(volume, &n) }
-	return placement.Accepts(&n, f.Placement) && !slices.ContainsFunc(f.volumeAffinities(), unreachable) &&
-		!n.Spec.Unschedulable && workload.ViewNode(&n).Ready && n.Name != f.Last.Node && !slices.Contains(f.stale(), n.Name)
+	return placement.Accepts(&n, f.Placement) &&
+		!slices.ContainsFunc(f.volumeAffinities(), unreachable) &&
+		!n.Spec.Unschedulable &&
+		workload.ViewNode(&n).Ready &&
+		n.Name != f.Last.Node &&
+		!slices.Contains(f.stale(), n.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.

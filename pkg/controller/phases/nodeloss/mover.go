@@ -51,7 +51,10 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 		return nil
 	}
 	last, err := workload.ParseLastPod(claim)
-	if err != nil || (!instance.Spec.NodeLoss.Moves() && len(last.Attachments) == 0 && claim.Annotations[v1alpha1.AnnotationMounts] == "") {
+	if err != nil ||
+		(!instance.Spec.NodeLoss.Moves() &&
+			len(last.Attachments) == 0 &&
+			claim.Annotations[v1alpha1.AnnotationMounts] == "") {
 		return nil //nolint:nilerr // the phases have reported it
 	}
 	f := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
@@ -88,9 +91,18 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 	return errors.Join(err, placeholderErr)
 }
 
-func (m *Mover) apply(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, f Facts, d Decision) error {
+func (m *Mover) apply(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	f Facts,
+	d Decision,
+) error {
 	if d.Reschedule { // before the record, which forgets the reason
-		if err := m.Delete(ctx, f.Pod, client.Preconditions{UID: &f.Pod.UID, ResourceVersion: &f.Pod.ResourceVersion}); err != nil {
+		if err := m.Delete(ctx, f.Pod, client.Preconditions{
+			UID:             &f.Pod.UID,
+			ResourceVersion: &f.Pod.ResourceVersion,
+		}); err != nil {
 			return fmt.Errorf("delete pod %s: %w", f.Pod.Name, err)
 		}
 	}
@@ -104,13 +116,17 @@ func (m *Mover) apply(ctx context.Context, sc *scope.Scope, claim *corev1.Persis
 			return err
 		}
 	}
-	if !d.Force || (f.Pod.DeletionGracePeriodSeconds != nil && *f.Pod.DeletionGracePeriodSeconds == 0 && len(f.Pod.Finalizers) > 0) {
+	if !d.Force ||
+		(f.Pod.DeletionGracePeriodSeconds != nil &&
+			*f.Pod.DeletionGracePeriodSeconds == 0 &&
+			len(f.Pod.Finalizers) > 0) {
 		return nil
 	}
 	if err := m.Delete(ctx, f.Pod, client.Preconditions{UID: &f.Pod.UID}, client.GracePeriodSeconds(0)); err != nil {
 		return fmt.Errorf("delete pod %s by force: %w", f.Pod.Name, err)
 	}
-	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s by force, to move it from the lost node %s", f.Pod.Name, f.Last.Node)
+	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
+		"deleted pod %s by force, to move it from the lost node %s", f.Pod.Name, f.Last.Node)
 	return nil
 }
 
@@ -182,7 +198,9 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool { return now.Sub(s.last) > longestBreak || (ready && name == node) })
+	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool {
+		return now.Sub(s.last) > longestBreak || (ready && name == node)
+	})
 	if ready {
 		return 0
 	}
@@ -199,7 +217,8 @@ func mounts(pod *corev1.Pod, claim string) bool {
 	})
 }
 
-// attachmentName is the name that Kubernetes gives to a VolumeAttachment. If that ever changes, none is seen, and nothing moves.
+// attachmentName is the name that Kubernetes gives to a VolumeAttachment. If that ever changes, none is
+// seen, and nothing moves.
 func attachmentName(v *corev1.CSIPersistentVolumeSource, node string) string {
 	return fmt.Sprintf("csi-%x", sha256.Sum256([]byte(v.VolumeHandle+v.Driver+node)))
 }
@@ -217,13 +236,19 @@ func get[T any, P object[T]](ctx context.Context, from client.Reader, namespace,
 			found = o
 		}
 	}
-	if apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err) { // a proxy's 404 says nothing about the object
+	// a proxy's 404 says nothing about the object
+	if apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err) {
 		err = nil
 	}
 	return found, err
 }
 
-func getEach[T any, P object[T]](ctx context.Context, from client.Reader, names []string, into *map[string]P) (err error) {
+func getEach[T any, P object[T]](
+	ctx context.Context,
+	from client.Reader,
+	names []string,
+	into *map[string]P,
+) (err error) {
 	*into = map[string]P{}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		if (*into)[name], err = get[T, P](ctx, from, "", name); err != nil {

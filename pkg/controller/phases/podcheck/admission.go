@@ -19,13 +19,16 @@ import (
 // annotationUserRange is on each namespace in which OpenShift assigns user IDs.
 const annotationUserRange = "openshift.io/sa.scc.uid-range"
 
-// PlatformChoosesUser reports whether OpenShift assigns the user IDs of pods in a namespace. An operator that may not read
-// namespaces assumes so if the cluster has security context constraints, which every client can discover.
+// PlatformChoosesUser reports whether OpenShift assigns the user IDs of pods in a namespace. An operator that may not
+// read namespaces assumes so if the cluster has security context constraints, which every client can discover.
 func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) (bool, error) {
 	ns := &corev1.Namespace{}
 	err := c.Live.Get(ctx, client.ObjectKey{Name: namespace}, ns)
 	if apierrors.IsForbidden(err) {
-		if _, err = c.RESTMapper().RESTMapping(schema.GroupKind{Group: "security.openshift.io", Kind: "SecurityContextConstraints"}); err == nil {
+		if _, err = c.RESTMapper().RESTMapping(schema.GroupKind{
+			Group: "security.openshift.io",
+			Kind:  "SecurityContextConstraints",
+		}); err == nil {
 			return true, nil
 		}
 	}
@@ -35,8 +38,8 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 	return ns.Annotations[annotationUserRange] != "", nil
 }
 
-// Replacement asks the API server, with a dry run, whether it would accept next once old is gone. It returns the error with
-// which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
+// Replacement asks the API server, with a dry run, whether it would accept next once old is gone. It returns the error
+// with which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
 func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
 	err := c.Create(ctx, next, client.DryRunAll, client.FieldOwner(kube.FieldManager))
 	// The API server checks the name last, after validation and admission.
@@ -48,7 +51,8 @@ func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) er
 
 var exceededQuota = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: (\S+), limited: (\S+)`)
 
-// fitsWithout reports whether a refusal is that of a quota which has room once the old pod, which it still counts, is gone.
+// fitsWithout reports whether a refusal is that of a quota which has room once the old pod, which it
+// still counts, is gone.
 func fitsWithout(old *corev1.Pod, refusal string) bool {
 	m := exceededQuota.FindStringSubmatch(refusal)
 	if m == nil {

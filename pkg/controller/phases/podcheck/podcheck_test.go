@@ -25,16 +25,34 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 	t.Parallel()
 	const key = "aaaaa-bbbbb-ccccc-ddddd-eeeee"
 	named := func(name, manager string) metav1.ObjectMeta {
-		return metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: map[string]string{v1alpha1.LabelManagedBy: manager}}
+		return metav1.ObjectMeta{
+			Namespace: "ns",
+			Name:      name,
+			Labels:    map[string]string{v1alpha1.LabelManagedBy: manager},
+		}
 	}
 	claim := func(m metav1.ObjectMeta, mode corev1.PersistentVolumeAccessMode) client.Object {
-		return &corev1.PersistentVolumeClaim{ObjectMeta: m, Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{mode}}}
+		return &corev1.PersistentVolumeClaim{
+			ObjectMeta: m,
+			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{mode}},
+		}
 	}
 	api := fake.NewClientBuilder().WithObjects(
-		&corev1.Secret{ObjectMeta: named("mine", "helm"), Data: map[string][]byte{"pid": []byte(key + "\n"), "short": []byte(key[1:])}},
-		&corev1.Secret{ObjectMeta: named("other-ca", v1alpha1.ManagedBy)}, &corev1.Secret{ObjectMeta: named("shop-ca", "")},
+		&corev1.Secret{
+			ObjectMeta: named("mine", "helm"),
+			Data:       map[string][]byte{"pid": []byte(key + "\n"), "short": []byte(key[1:])},
+		},
+		&corev1.Secret{ObjectMeta: named("other-ca", v1alpha1.ManagedBy)}, &corev1.Secret{
+			ObjectMeta: named("shop-ca", ""),
+		},
 		&corev1.ConfigMap{ObjectMeta: named("shop-ca", v1alpha1.ManagedBy), Data: map[string]string{"ca.crt": ""}},
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "company", Labels: map[string]string{v1alpha1.LabelUsable: v1alpha1.UsableAsAuthority}}},
+		&corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "ns",
+				Name:      "company",
+				Labels:    map[string]string{v1alpha1.LabelUsable: v1alpha1.UsableAsAuthority},
+			},
+		},
 		claim(named("share", ""), corev1.ReadWriteMany), claim(named("disk", ""), corev1.ReadWriteOnce),
 		claim(named("log-other-0", v1alpha1.ManagedBy), corev1.ReadWriteMany),
 	).Build()
@@ -65,7 +83,10 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 			t.Fatal(err)
 		}
 		p, err := Spec(t.Context(), api, desired.For(g))
-		if err != nil || (p == nil) != (says == "") || (p != nil && (!strings.Contains(p.Message, says) || strings.Contains(strings.ToLower(p.Message), "bbbbb"))) {
+		if err != nil ||
+			(p == nil) != (says == "") ||
+			(p != nil &&
+				(!strings.Contains(p.Message, says) || strings.Contains(strings.ToLower(p.Message), "bbbbb"))) {
 			t.Errorf("%s: got %+v, %v; want %q", spec, p, err, says)
 		}
 	}
@@ -84,7 +105,8 @@ func TestPlatformChoosesUser_WithoutTheRightToReadNamespaces(t *testing.T) {
 				return apierrors.NewForbidden(corev1.Resource("namespaces"), "ns", errors.New("no"))
 			},
 		}).Build()
-		if got, err := PlatformChoosesUser(t.Context(), &kube.Client{Client: api, Live: api}, "ns"); got != openShift || err != nil {
+		if got, err := PlatformChoosesUser(t.Context(), &kube.Client{Client: api, Live: api}, "ns"); got != openShift ||
+			err != nil {
 			t.Errorf("OpenShift %v: got %v, %v", openShift, got, err)
 		}
 	}

@@ -65,7 +65,12 @@ func references(spec *v1alpha1.ServerSpec) []reference {
 		}
 	}
 	if key := spec.ProductKeySecretRef; key != nil {
-		refs = append(refs, reference{field: fieldProductKey, kind: kindSecret, name: key.Name, keys: []string{key.Key}})
+		refs = append(refs, reference{
+			field: fieldProductKey,
+			kind:  kindSecret,
+			name:  key.Name,
+			keys:  []string{key.Key},
+		})
 	}
 	return refs
 }

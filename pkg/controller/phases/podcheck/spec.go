@@ -17,28 +17,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/productkey"
 )
 
-// safeSysctls are those that the Pod Security Standards allow. A kubelet rejects a pod with others only after it is scheduled.
+// safeSysctls are those that the Pod Security Standards allow. A kubelet rejects a pod with others only
+// after it is scheduled.
 var safeSysctls = []string{
-	"kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_local_reserved_ports", "net.ipv4.ip_unprivileged_port_start",
+	"kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_local_reserved_ports",
+	"net.ipv4.ip_unprivileged_port_start",
 	"net.ipv4.ping_group_range", "net.ipv4.tcp_syncookies", "net.ipv4.tcp_fin_timeout",
 	"net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes",
 }
 
-// Spec returns the first reason why no pod must be created from the spec, or nil. It reads each object that the pod options name.
+// Spec returns the first reason why no pod must be created from the spec, or nil. It reads each object
+// that the pod options name.
 func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Problem, error) {
 	if c := s.Spec.PodSecurityContext; c != nil {
 		for _, sysctl := range c.Sysctls {
 			if !slices.Contains(safeSysctls, sysctl.Name) {
-				return problem(v1alpha1.ReasonInvalidSpec, "spec.podSecurityContext sets the sysctl %s, which needs privileges. Remove it", sysctl.Name), nil
+				return problem(v1alpha1.ReasonInvalidSpec,
+					"spec.podSecurityContext sets the sysctl %s, which needs privileges. Remove it", sysctl.Name), nil
 			}
 		}
 	}
 	for _, r := range references(s.Spec) {
 		if len(validation.IsDNS1123Subdomain(r.name)) > 0 {
 			// The name is not quoted: it may be a secret that was pasted into the wrong field.
-			return problem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it", r.field, r.kind), nil
+			return problem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
+				r.field, r.kind), nil
 		}
-		o := map[string]client.Object{kindSecret: &corev1.Secret{}, kindConfigMap: &corev1.ConfigMap{}, kindClaim: &corev1.PersistentVolumeClaim{}}[r.kind]
+		o := map[string]client.Object{
+			kindSecret:    &corev1.Secret{},
+			kindConfigMap: &corev1.ConfigMap{},
+			kindClaim:     &corev1.PersistentVolumeClaim{},
+		}[r.kind]
 		switch err := from.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: r.name}, o); {
 		case apierrors.IsNotFound(err):
 			o = nil
@@ -67,7 +76,8 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 	}
 	switch {
 	case r.reserved(s, o):
-		return problem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own", what, r.kind)
+		return problem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
+			what, r.kind)
 	case r.optional:
 		return nil
 	case o == nil || (o.GetDeletionTimestamp() != nil && r.kind == kindClaim):
@@ -85,36 +95,50 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 			return problem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
 		}
 	}
-	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && len(s.Replicas) > 1 &&
-		!slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) && !slices.Contains(claim.Spec.AccessModes, corev1.ReadOnlyMany) {
-		return problem(v1alpha1.ReasonInvalidSpec, "%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", what)
+	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok &&
+		len(s.Replicas) > 1 &&
+		!slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) &&
+		!slices.Contains(claim.Spec.AccessModes, corev1.ReadOnlyMany) {
+		return problem(v1alpha1.ReasonInvalidSpec,
+			"%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", what)
 	}
 	return nil
 }
 
-// reserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or another. The
-// operator's ConfigMaps hold nothing secret.
+// reserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or
+// another. The operator's ConfigMaps hold nothing secret.
 func (r reference) reserved(s desired.Server, o client.Object) bool {
 	if r.kind == kindConfigMap {
 		return false
 	}
-	if o != nil && (o.GetLabels()[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy || o.GetAnnotations()[v1alpha1.AnnotationLastPod] != "") {
+	if o != nil &&
+		(o.GetLabels()[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy ||
+			o.GetAnnotations()[v1alpha1.AnnotationLastPod] != "") {
 		return true
 	}
 	if r.kind == kindClaim {
-		return slices.ContainsFunc(s.Replicas, func(replica string) bool { return r.name == desired.DataClaimName(replica) })
+		return slices.ContainsFunc(s.Replicas, func(replica string) bool {
+			return r.name == desired.DataClaimName(replica)
+		})
 	}
-	if r.name == s.Spec.AuthoritySecretName() || (o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority) {
+	if r.name == s.Spec.AuthoritySecretName() ||
+		(o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority) {
 		return true
 	}
 	// A person may have restored these without their labels.
-	if slices.Contains([]string{v1alpha1.CASecretName(s.Name), v1alpha1.RecoverySecretName(s.Name), v1alpha1.OperatorSecretName(s.Name), v1alpha1.MachineKeySecretName(s.Name)}, r.name) {
+	if slices.Contains([]string{
+		v1alpha1.CASecretName(s.Name),
+		v1alpha1.RecoverySecretName(s.Name),
+		v1alpha1.OperatorSecretName(s.Name),
+		v1alpha1.MachineKeySecretName(s.Name),
+	}, r.name) {
 		return true
 	}
 	// A pod starts without an optional Secret, and would get it when the operator creates one of that name.
 	return o == nil && r.optional && slices.ContainsFunc([]func(string) string{
 		v1alpha1.CASecretName, v1alpha1.OperatorSecretName, v1alpha1.RecoverySecretName, v1alpha1.BackupSecretName,
-		v1alpha1.DefaultSAPasswordSecretName, v1alpha1.ReplicaTLSSecretName, v1alpha1.MachineKeySecretName, v1alpha1.DirectorySecretName,
+		v1alpha1.DefaultSAPasswordSecretName, v1alpha1.ReplicaTLSSecretName, v1alpha1.MachineKeySecretName,
+		v1alpha1.DirectorySecretName,
 	}, func(name func(string) string) bool { return strings.HasSuffix(r.name, name("")) })
 }
 

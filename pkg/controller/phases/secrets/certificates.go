@@ -16,8 +16,8 @@ import (
 // certificatesAgain is the longest time between two checks of the certificates.
 const certificatesAgain = 24 * time.Hour
 
-// EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and publishes what
-// clients must trust.
+// EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and
+// publishes what clients must trust.
 func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
 	sc.Requeue(certificatesAgain)
 	authority, err := s.authority(ctx, sc)
@@ -64,12 +64,14 @@ func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authori
 	}
 	if secret == nil {
 		cert, key, err := certs.NewAuthority(certs.CommonName(
-			certs.AuthorityPrefix+sc.Server.Namespace+"/"+sc.Server.Name, certs.AuthorityPrefix+sc.Server.Name), s.Clock.Now())
+			certs.AuthorityPrefix+sc.Server.Namespace+"/"+sc.Server.Name, certs.AuthorityPrefix+sc.Server.Name),
+			s.Clock.Now())
 		if err != nil {
 			return nil, err
 		}
 		secret = sc.Server.CASecret(cert, key)
-		// Running servers still present certificates from the lost authority. The operator must keep trusting it to connect.
+		// Running servers still present certificates from the lost authority. The operator must keep
+		// trusting it to connect.
 		published, err := s.publishedAuthorities(ctx, sc)
 		if err != nil {
 			return nil, err
@@ -83,20 +85,31 @@ func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authori
 		}
 		if scope.Started(sc.Server) {
 			s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
-				"Secret %s was missing, and was created again with a new certificate authority, which each server uses after its next restart. "+
-					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s", name, v1alpha1.CAConfigMapName(sc.Server.Name))
+				"Secret %s was missing, and was created again with a new certificate authority, "+
+					"which each server uses after its next restart. "+
+					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s",
+				name, v1alpha1.CAConfigMapName(sc.Server.Name))
 		}
 	}
 	a, err := certs.ParseAuthority(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey])
 	if err != nil {
 		sc.Refuse(v1alpha1.ReasonCertificateFailed, fmt.Sprintf(
-			"Secret %s does not hold a usable certificate authority: %v. Restore the Secret. If you delete it, the operator creates a new authority, which each server uses after its next restart", name, err))
+			"Secret %s does not hold a usable certificate authority: %v. Restore the Secret. "+
+				"If you delete it, the operator creates a new authority, which each server uses after its next restart",
+			name, err))
 		return nil, nil
 	}
 	return s.extended(ctx, sc, secret, a)
 }
 
-func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, authority *certs.Authority, own *certs.Own, users *signer, replica string) error {
+func (s *Keeper) replicaCertificates(
+	ctx context.Context,
+	sc *scope.Scope,
+	authority *certs.Authority,
+	own *certs.Own,
+	users *signer,
+	replica string,
+) error {
 	name := v1alpha1.ReplicaTLSSecretName(replica)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
@@ -112,8 +125,20 @@ func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, autho
 		now = requested
 	}
 	dns := sc.Server.DNSNames(replica, s.ClusterDomain)
-	server := certs.Leaf{CommonName: certs.CommonName(sc.Server.HostName(replica), replica), DNSNames: dns, Server: true, RSA: true, Validity: certs.ServerValidity}
-	manager := certs.Leaf{CommonName: replica, DNSNames: dns, Server: true, Client: true, Validity: certs.ManagerValidity}
+	server := certs.Leaf{
+		CommonName: certs.CommonName(sc.Server.HostName(replica), replica),
+		DNSNames:   dns,
+		Server:     true,
+		RSA:        true,
+		Validity:   certs.ServerValidity,
+	}
+	manager := certs.Leaf{
+		CommonName: replica,
+		DNSNames:   dns,
+		Server:     true,
+		Client:     true,
+		Validity:   certs.ManagerValidity,
+	}
 	tls := desired.ReadReplicaTLS(data)
 	tls.CA = authority.PEM()
 	issuer := authority
@@ -159,7 +184,9 @@ func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, autho
 	}
 	sc.NoteSecret(replica, tls)
 	if secret != nil {
-		s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew", "certificates of %s were renewed: %s", replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
+		s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
+			"certificates of %s were renewed: %s",
+			replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
 	}
 	return nil
 }

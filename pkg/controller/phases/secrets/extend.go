@@ -18,9 +18,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// extended returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if the Secret
-// has changed since it was read.
-func (s *Keeper) extended(ctx context.Context, sc *scope.Scope, secret *corev1.Secret, a *certs.Authority) (*certs.Authority, error) {
+// extended returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if
+// the Secret has changed since it was read.
+func (s *Keeper) extended(
+	ctx context.Context,
+	sc *scope.Scope,
+	secret *corev1.Secret,
+	a *certs.Authority,
+) (*certs.Authority, error) {
 	if !a.NeedsExtension(s.Clock.Now()) {
 		sc.NotePreviousAuthority(secret.Annotations[v1alpha1.AnnotationPreviousExpiry])
 		return a, nil
@@ -33,7 +38,12 @@ func (s *Keeper) extended(ctx context.Context, sc *scope.Scope, secret *corev1.S
 	next := secret.DeepCopy()
 	next.Data[desired.KeyTLSCert] = longer.PEM()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationPreviousExpiry, previous.Format(time.RFC3339))
-	err = s.Patch(ctx, next, client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
+	err = s.Patch(
+		ctx,
+		next,
+		client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(kube.FieldManager),
+	)
 	if apierrors.IsConflict(err) {
 		sc.Requeue(scope.AfterWrite)
 		return nil, nil
@@ -43,7 +53,8 @@ func (s *Keeper) extended(ctx context.Context, sc *scope.Scope, secret *corev1.S
 	}
 	sc.NotePreviousAuthority(next.Annotations[v1alpha1.AnnotationPreviousExpiry])
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
-		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new one from ConfigMap %s before %s",
+		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new "+
+			"one from ConfigMap %s before %s",
 		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previous))
 	return longer, nil
 }

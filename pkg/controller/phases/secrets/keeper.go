@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 )
 
-// createSecret creates a Secret, and reports false if it already exists. It does not use apply, which would overwrite a Secret
-// that the cache does not show yet.
+// createSecret creates a Secret, and reports false if it already exists. It does not use apply, which would overwrite a
+// Secret that the cache does not show yet.
 func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
 	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// The format of a machine key, from Microsoft's page "Prepare machine key for contained availability groups": the byte 1, eleven zeros,
-// and 32 random bytes.
+// The format of a machine key, from Microsoft's page "Prepare machine key for contained availability groups": the byte
+// 1, eleven zeros, and 32 random bytes.
 const machineKeyHeader, machineKeyBytes = 12, 44
 
 func newMachineKey() []byte {
@@ -24,8 +24,8 @@ func newMachineKey() []byte {
 	return key
 }
 
-// EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and never changes a
-// key. Call CheckSASecret first.
+// EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and
+// never changes a key. Call CheckSASecret first.
 func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
@@ -46,10 +46,12 @@ func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 		lacksMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
 	case secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		// The author of that login knows the password, and would be a member of sysadmin.
-		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for the machine key: delete that object and the Secret",
+		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, "+
+			"and the operator needs that name for the machine key: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
 	case len(secret.Data[v1alpha1.MachineKeyEntry]) != machineKeyBytes:
-		lacksMachineKey(sc, v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("does not have %d bytes in its entry %q", machineKeyBytes, v1alpha1.MachineKeyEntry))
+		lacksMachineKey(sc, v1alpha1.ReasonSecretKeyMissing,
+			fmt.Sprintf("does not have %d bytes in its entry %q", machineKeyBytes, v1alpha1.MachineKeyEntry))
 	case len(secret.Data[v1alpha1.MachineKeyLoginEntry]) == 0: // a person has put the key back
 		patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
 		secret.Data[v1alpha1.MachineKeyLoginEntry] = []byte(password)
@@ -65,8 +67,13 @@ func lacksMachineKey(sc *scope.Scope, reason, fault string) {
 	s := sc.Server
 	sc.Fatal = sc.Fatal || !sc.HasPassword
 	sc.Requeue(scope.InputRecheck)
-	sc.AddProblem(scope.Problem{Reason: reason, Message: fmt.Sprintf(
-		"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt. Restore the Secret, or save the key of a replica: %s && %s",
-		v1alpha1.MachineKeySecretName(s.Name), fault, advice.SaveFile(s.Namespace, s.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
-		advice.SecretFromFile(s.Namespace, v1alpha1.MachineKeySecretName(s.Name), v1alpha1.MachineKeyEntry))})
+	sc.AddProblem(scope.Problem{
+		Reason: reason,
+		Message: fmt.Sprintf(
+			"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt. "+
+				"Restore the Secret, or save the key of a replica: %s && %s",
+			v1alpha1.MachineKeySecretName(s.Name), fault,
+			advice.SaveFile(s.Namespace, s.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
+			advice.SecretFromFile(s.Namespace, v1alpha1.MachineKeySecretName(s.Name), v1alpha1.MachineKeyEntry)),
+	})
 }

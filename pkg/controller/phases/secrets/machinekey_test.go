@@ -59,8 +59,15 @@ func TestEnsureMachineKey(t *testing.T) {
 			}
 		}
 		key := secret.Data["key"]
-		complete := len(key) == 44 && bytes.HasPrefix(key, []byte("\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00")) && len(secret.Data["password"]) > 0
-		if err != nil || sc.Fatal != c.fatal || reason != c.reason || complete != c.complete || (c.key != nil && !bytes.Equal(key, c.key)) || len(secret.OwnerReferences) > 0 {
+		complete := len(key) == 44 &&
+			bytes.HasPrefix(key, []byte("\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00")) &&
+			len(secret.Data["password"]) > 0
+		if err != nil ||
+			sc.Fatal != c.fatal ||
+			reason != c.reason ||
+			complete != c.complete ||
+			(c.key != nil && !bytes.Equal(key, c.key)) ||
+			len(secret.OwnerReferences) > 0 {
 			t.Errorf("%s: %v, pods are held back: %v, complete: %v, %+v", name, err, sc.Fatal, complete, sc.Problems)
 		}
 	}

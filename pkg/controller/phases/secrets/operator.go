@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// EnsurePasswords creates the Secrets with the passwords of sa and of the operator's login. It never changes an existing
-// password, because the servers use it. Call CheckSASecret first.
+// EnsurePasswords creates the Secrets with the passwords of sa and of the operator's login. It never changes an
+// existing password, because the servers use it. Call CheckSASecret first.
 func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 	if sc.GenerateSA {
 		password, err := NewPassword()
@@ -34,8 +34,9 @@ type seenPassword struct {
 	password string
 }
 
-// operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted Secret is recreated with
-// the password that this process last read from it or, failing that, with a new one, because a failover needs the login.
+// operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
+// Secret is recreated with the password that this process last read from it or, failing that, with a new
+// one, because a failover needs the login.
 func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
@@ -45,7 +46,8 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	key := resourceKey{kind: sc.Server.Kind, name: client.ObjectKeyFromObject(sc.Resource)}
 	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
 		// The author of that login knows the password, and would get the rights of the operator's login.
-		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
+		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, "+
+			"and the operator needs that name for its own password: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
 		return nil
 	}
@@ -53,7 +55,10 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
 			s.operatorPasswords.Store(key, seenPassword{resource: sc.Server.UID, password: string(password)})
 		} else {
-			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
+			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
+				"Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again",
+				name, desired.KeyPassword,
+			))
 		}
 		return nil
 	}
@@ -65,11 +70,13 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
-		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in its pod, which takes a minute or two"
+		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in " +
+			"its pod, which takes a minute or two"
 	}
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.Started(sc.Server) {
-		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
+		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+			"Secret %s was missing, and was created again with %s", name, how)
 	}
 	return err
 }

@@ -18,11 +18,18 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 	t.Parallel()
 	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "shop"}}
 	c := fake.NewClientBuilder().WithObjects(&corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: v1alpha1.OperatorSecretName("shop"), Annotations: map[string]string{v1alpha1.AnnotationLogin: "web"}},
-		Data:       map[string][]byte{desired.KeyPassword: []byte("Known-to-the-author-1")},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   "sales",
+			Name:        v1alpha1.OperatorSecretName("shop"),
+			Annotations: map[string]string{v1alpha1.AnnotationLogin: "web"},
+		},
+		Data: map[string][]byte{desired.KeyPassword: []byte("Known-to-the-author-1")},
 	}).Build()
 	s, sc := &Keeper{Client: &kube.Client{Client: c, Live: c}}, scope.New(desired.For(group), group)
-	if err := s.operatorSecret(t.Context(), sc); err != nil || !sc.Fatal || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonNameTaken {
+	if err := s.operatorSecret(t.Context(), sc); err != nil ||
+		!sc.Fatal ||
+		len(sc.Problems) != 1 ||
+		sc.Problems[0].Reason != v1alpha1.ReasonNameTaken {
 		t.Errorf("%v, pods are held back: %v, %+v", err, sc.Fatal, sc.Problems)
 	}
 }

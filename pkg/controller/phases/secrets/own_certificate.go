@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ownCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if the
-// certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
+// ownCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if
+// the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
 func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
@@ -27,13 +27,23 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 	name := sc.Server.Spec.TLS.SecretName
 	refuse := func(reason, why string) {
 		sc.Requeue(scope.InputRecheck)
-		sc.AddProblem(scope.Problem{Reason: reason, Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates", name, why)})
+		sc.AddProblem(scope.Problem{
+			Reason: reason,
+			Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates",
+				name, why),
+		})
 	}
 	secret, err := s.usersSecret(ctx, sc.Server.Namespace, name, refuse)
 	if secret == nil {
 		return nil, err
 	}
-	own, err := certs.ReadOwn(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], sc.Server.OwnNames(), s.Clock.Now())
+	own, err := certs.ReadOwn(
+		secret.Data[desired.KeyTLSCert],
+		secret.Data[desired.KeyTLSKey],
+		secret.Data[desired.KeyCA],
+		sc.Server.OwnNames(),
+		s.Clock.Now(),
+	)
 	if err != nil {
 		refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("cannot be used: %v", err))
 		return nil, nil
@@ -41,8 +51,13 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 	return own, nil
 }
 
-// usersSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse and returns nil.
-func (s *Keeper) usersSecret(ctx context.Context, namespace, name string, refuse func(reason, why string)) (*corev1.Secret, error) {
+// usersSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
+// and returns nil.
+func (s *Keeper) usersSecret(
+	ctx context.Context,
+	namespace, name string,
+	refuse func(reason, why string),
+) (*corev1.Secret, error) {
 	var secret corev1.Secret
 	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); {
 	case apierrors.IsNotFound(err):
@@ -57,10 +72,15 @@ func (s *Keeper) usersSecret(ctx context.Context, namespace, name string, refuse
 	return nil, nil
 }
 
-// trustOwn stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them, and
-// returns them. They are users, the certificates above a user's certificate or authority, and any lost authority. An anchor
-// stays as long as a server may present a certificate that needs it.
-func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, users []byte, authority *certs.Authority) ([]byte, error) {
+// trustOwn stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them,
+// and returns them. They are users, the certificates above a user's certificate or authority, and any lost authority.
+// An anchor stays as long as a server may present a certificate that needs it.
+func (s *Keeper) trustOwn(
+	ctx context.Context,
+	sc *scope.Scope,
+	users []byte,
+	authority *certs.Authority,
+) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
@@ -91,20 +111,23 @@ func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, users []byte, au
 	return want, nil
 }
 
-// olderServers reports whether any pod has an outdated digest, and so may present an earlier certificate, or was created before
-// since.
+// olderServers reports whether any pod has an outdated digest, and so may present an earlier certificate, or was
+// created before since.
 func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
-	if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
+	if err := s.List(
+		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
+	); err != nil {
 		return false, fmt.Errorf("list pods: %w", err)
 	}
 	return slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
-		return p.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(p.Name) || p.CreationTimestamp.Time.Before(since)
+		return p.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(p.Name) ||
+			p.CreationTimestamp.Time.Before(since)
 	}), nil
 }
 
-// NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A paused
-// pass needs this, because it skips EnsureCertificates.
+// NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A
+// paused pass needs this, because it skips EnsureCertificates.
 func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
 	if _, known := sc.Certificates[replica]; known {
 		return nil
@@ -119,7 +142,8 @@ func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica s
 	return nil
 }
 
-// usersCertificates reports whether the spec asks for TDS certificates that the resource's own authority has not signed.
+// usersCertificates reports whether the spec asks for TDS certificates that the resource's own authority
+// has not signed.
 func usersCertificates(sc *scope.Scope) bool {
 	return sc.Server.HasOwnCertificate() || sc.Server.Spec.AuthoritySecretName() != ""
 }

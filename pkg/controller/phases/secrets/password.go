@@ -15,8 +15,8 @@ const (
 	minPasswordClasses = 3
 )
 
-// passwordWeakness returns why SQL Server would refuse a password for sa, or "" if it would accept it. The result never quotes
-// the password.
+// passwordWeakness returns why SQL Server would refuse a password for sa, or "" if it would accept it.
+// The result never quotes the password.
 func passwordWeakness(password string) string {
 	if !utf8.ValidString(password) {
 		return "it is not valid UTF-8"
@@ -52,7 +52,8 @@ func passwordWeakness(password string) string {
 		}
 	}
 	if classes < minPasswordClasses {
-		return "it has characters from fewer than three of these classes: uppercase letters, lowercase letters, digits, symbols"
+		return "it has characters from fewer than three of these classes: uppercase letters, lowercase letters, " +
+			"digits, symbols"
 	}
 	return ""
 }

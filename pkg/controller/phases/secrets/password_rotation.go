@@ -30,21 +30,28 @@ func isRotatingPassword(secret *corev1.Secret) bool {
 	return len(secret.Data[v1alpha1.PreviousPasswordKey]) > 0
 }
 
-// rotationProgress returns the rotation that the Secret records, with the replicas that are still to be checked. Those that the status
-// no longer lists are not asked again: an absent replica can make a rotation last for days.
-func rotationProgress(secret *corev1.Secret, shown *v1alpha1.PasswordRotationStatus, replicas []string) *v1alpha1.PasswordRotationStatus {
+// rotationProgress returns the rotation that the Secret records, with the replicas that are still to be checked. Those
+// that the status no longer lists are not asked again: an absent replica can make a rotation last for days.
+func rotationProgress(
+	secret *corev1.Secret,
+	shown *v1alpha1.PasswordRotationStatus,
+	replicas []string,
+) *v1alpha1.PasswordRotationStatus {
 	p := &v1alpha1.PasswordRotationStatus{Since: secret.CreationTimestamp, WaitingFor: slices.Clone(replicas)}
 	if at, err := time.Parse(time.RFC3339, secret.Annotations[v1alpha1.AnnotationRotatedAt]); err == nil {
 		p.Since = metav1.NewTime(at)
 	}
 	if shown != nil && shown.Since.Equal(&p.Since) {
-		p.WaitingFor = slices.DeleteFunc(p.WaitingFor, func(name string) bool { return !slices.Contains(shown.WaitingFor, name) })
+		p.WaitingFor = slices.DeleteFunc(p.WaitingFor, func(name string) bool {
+			return !slices.Contains(shown.WaitingFor, name)
+		})
 	}
 	return p
 }
 
-// rotationRefusal returns why the password is not rotated now and what to do, or "". A replica that does not respond is no reason: a
-// leaked password must be replaceable during an outage, and that replica's instance manager sets the new one when it returns.
+// rotationRefusal returns why the password is not rotated now and what to do, or "". A replica that does
+// not respond is no reason: a leaked password must be replaceable during an outage, and that replica's
+// instance manager sets the new one when it returns.
 func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) string {
 	switch {
 	case q.Target != "":
@@ -54,13 +61,16 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 	case len(secret.Data[desired.KeyPassword]) == 0 || secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		return "Secret " + secret.Name + " is not usable: see the condition Configured"
 	case isRotatingPassword(secret):
-		return "the previous rotation has not reached " + strings.Join(rotationProgress(secret, s.Status().PasswordRotation, s.Replicas).WaitingFor, ", ") +
+		return "the previous rotation has not reached " +
+			strings.Join(rotationProgress(secret, s.Status().PasswordRotation, s.Replicas).WaitingFor, ", ") +
 			": try again when every server runs and has the new password"
 	}
 	for _, r := range servers {
 		if r.Manager.Reach == ag.ReachOK && r.Manager.Level < ag.LevelDayTwo {
-			return fmt.Sprintf("%s runs an older instance manager, which cannot log in while the password changes. Restart first: %s",
-				r.Name, advice.For(s.Namespace, s.Name).Restart())
+			return fmt.Sprintf(
+				"%s runs an older instance manager, which cannot log in while the password changes. Restart first: %s",
+				r.Name, advice.For(s.Namespace, s.Name).Restart(),
+			)
 		}
 		if why := noSysadmin(r.Manager); why != "" {
 			return r.Name + " cannot set a new password: " + why

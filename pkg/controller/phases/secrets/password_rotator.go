@@ -28,18 +28,20 @@ const loginLimit = 3 * time.Second
 // HasPasswordFunc reports whether the operator's login on a server has a password.
 type HasPasswordFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error)
 
-// PasswordRotator carries out requests of the kind rotate-password. It is safe for concurrent use on different resources.
+// PasswordRotator carries out requests of the kind rotate-password. It is safe for concurrent use on
+// different resources.
 //
-// One write puts a new password into the operator's Secret, and the old one beside it. Each instance manager sets the new one when
-// the kubelet has updated its file. Meanwhile controller and plugin try both. The old one is removed when every server has the
-// new one. The Secret records all of this, so a controller that is killed at any point continues from there.
+// One write puts a new password into the operator's Secret, and the old one beside it. Each instance
+// manager sets the new one when the kubelet has updated its file. Meanwhile controller and plugin try
+// both. The old one is removed when every server has the new one. The Secret records all of this, so a
+// controller that is killed at any point continues from there.
 type PasswordRotator struct {
 	*kube.Client
 	Has HasPasswordFunc
 }
 
-// Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known of the
-// replicas. At rest it reads only the cache.
+// Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known
+// of the replicas. At rest it reads only the cache.
 func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
 	request := pendingRotation(sc)
 	shown := sc.Server.Status().PasswordRotation
@@ -76,17 +78,30 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 		if err := r.change(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
 			return err
 		}
-		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate", "every server has the new password of the login kubectl_mssql")
+		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate",
+			"every server has the new password of the login kubectl_mssql")
 	}
 	sc.Password.Rotation = nil
 	return nil
 }
 
 // begin writes a new password into the Secret, unless the request is refused or has already done so.
-func (r *PasswordRotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) (*v1alpha1.LastRequestStatus, error) {
+func (r *PasswordRotator) begin(
+	ctx context.Context,
+	sc *scope.Scope,
+	q *v1alpha1.Request,
+	secret *corev1.Secret,
+	servers []ag.Replica,
+) (*v1alpha1.LastRequestStatus, error) {
 	now := metav1.NewTime(r.Clock.Now())
-	answer := &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), CompletedAt: &now, Result: v1alpha1.RequestDone,
-		Message: "Secret " + secret.Name + " has a new password; status.passwordRotation lists the servers that do not have it yet"}
+	answer := &v1alpha1.LastRequestStatus{
+		ID:          q.ID,
+		Kind:        string(q.Kind),
+		CompletedAt: &now,
+		Result:      v1alpha1.RequestDone,
+		Message: "Secret " + secret.Name +
+			" has a new password; status.passwordRotation lists the servers that do not have it yet",
+	}
 	if secret.Annotations[v1alpha1.AnnotationRotation] == q.ID {
 		return answer, nil
 	}
@@ -101,7 +116,8 @@ func (r *PasswordRotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha
 		return nil, err
 	}
 	err = r.change(ctx, secret, func() {
-		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword], []byte(password)
+		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword],
+			[]byte(password)
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotation, q.ID)
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotatedAt, now.UTC().Format(time.RFC3339))
 	})
@@ -124,7 +140,13 @@ func (r *PasswordRotator) change(ctx context.Context, secret *corev1.Secret, edi
 }
 
 // without returns those of the replicas that are not proven to have the password.
-func (r *PasswordRotator) without(ctx context.Context, sc *scope.Scope, replicas []string, servers []ag.Replica, password string) []string {
+func (r *PasswordRotator) without(
+	ctx context.Context,
+	sc *scope.Scope,
+	replicas []string,
+	servers []ag.Replica,
+	password string,
+) []string {
 	ctx, cancel := context.WithTimeout(ctx, loginLimit)
 	defer cancel()
 	left := slices.Clone(replicas)
@@ -135,9 +157,14 @@ func (r *PasswordRotator) without(ctx context.Context, sc *scope.Scope, replicas
 			continue
 		}
 		all.Go(func() {
-			has, err := r.Has(ctx, ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}, server.Name, server.Pod, password)
+			has, err := r.Has(ctx, ag.Key{
+				Namespace: sc.Server.Namespace,
+				Name:      sc.Server.Name,
+			}, server.Name, server.Pod, password)
 			if err != nil {
-				ctrl.LoggerFrom(ctx).V(1).Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
+				ctrl.LoggerFrom(ctx).
+					V(1).
+					Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
 			} else if has {
 				left[i] = ""
 			}

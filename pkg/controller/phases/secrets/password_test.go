@@ -19,7 +19,10 @@ func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
 		"YourStrong!Passw0rd": "", "Abcdefg1": "", "abcdefg1!": "", "ABCDEFG1!": "", "Abcdefgh!": "",
 		"-$@'\"{}[]a1B":           "",
 		strings.Repeat("aB1", 42): "",
-		"":                        "empty", "aB1!": "fewer than 8", "abcdefgh": "fewer than three", "abcdefg1": "fewer than three",
+		"":                        "empty",
+		"aB1!":                    "fewer than 8",
+		"abcdefgh":                "fewer than three",
+		"abcdefg1":                "fewer than three",
 		strings.Repeat("aB1", 43): "more than 128", "Abcdefg1\n!": "control character", "Abcdefg1\xff": "UTF-8",
 		"Пароль123": "",
 	} {
@@ -63,7 +66,10 @@ func TestGeneratedPasswordsAreAcceptedAndDiffer(t *testing.T) {
 
 func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.T) {
 	t.Parallel()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "shop-secret"}, Data: map[string][]byte{"SA_PASSWORD": []byte("geheim")}}
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Name: "shop-secret"},
+		Data:       map[string][]byte{"SA_PASSWORD": []byte("geheim")},
+	}
 	sc := &scope.Scope{}
 	checkPasswordSecret(secret, "SA_PASSWORD", sc)
 	if !sc.Fatal || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
@@ -83,7 +89,10 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 // Servers take the password of sa at their first start only. Later, a pod that was evicted must return.
 func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 	t.Parallel()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "sa"}, Data: map[string][]byte{"password": []byte("simple")}}
+	secret := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Name: "sa"},
+		Data:       map[string][]byte{"password": []byte("simple")},
+	}
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	instance := &v1alpha1.SQLServerInstance{}
 	for _, worked := range []bool{false, true} {
@@ -91,7 +100,10 @@ func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 		if worked {
 			instance.Status.Version = "16.0.1"
 		}
-		for _, sc := range []*scope.Scope{scope.New(desired.For(group), group), scope.New(desired.For(instance), instance)} {
+		for _, sc := range []*scope.Scope{
+			scope.New(desired.For(group), group),
+			scope.New(desired.For(instance), instance),
+		} {
 			checkPasswordSecret(secret, "password", sc)
 			if sc.Fatal == worked || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
 				t.Errorf("%s that has worked: %v; no pods: %v, %+v", sc.Server.Kind, worked, sc.Fatal, sc.Problems)

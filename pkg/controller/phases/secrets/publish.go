@@ -14,10 +14,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// publishAuthority writes the certificates that clients must trust into a ConfigMap: the authority, and the issuers of a user's
-// certificate. A replaced authority stays there until every pod is newer than its successor, because older servers still
-// present certificates that it has signed.
-func (s *Keeper) publishAuthority(ctx context.Context, sc *scope.Scope, authority *certs.Authority, trusted []byte) error {
+// publishAuthority writes the certificates that clients must trust into a ConfigMap: the authority, and the issuers of
+// a user's certificate. A replaced authority stays there until every pod is newer than its successor, because older
+// servers still present certificates that it has signed.
+func (s *Keeper) publishAuthority(
+	ctx context.Context,
+	sc *scope.Scope,
+	authority *certs.Authority,
+	trusted []byte,
+) error {
 	published, err := s.publishedAuthorities(ctx, sc)
 	if err != nil {
 		return err
@@ -25,10 +30,14 @@ func (s *Keeper) publishAuthority(ctx context.Context, sc *scope.Scope, authorit
 	bundle := slices.Concat(authority.PEM(), trusted)
 	if previous := certs.Without([]byte(published), bundle); len(previous) > 0 {
 		var pods corev1.PodList
-		if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
+		if err := s.List(
+			ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
+		); err != nil {
 			return fmt.Errorf("list pods: %w", err)
 		}
-		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.CreationTimestamp.Time.Before(authority.Since()) }) {
+		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
+			return p.CreationTimestamp.Time.Before(authority.Since())
+		}) {
 			bundle = slices.Concat(bundle, previous)
 		}
 	}

@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated. Instance
-// managers of every release set sa to the password in that Secret, so the operator generates one only while no server has a
-// password yet.
+// CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated.
+// Instance managers of every release set sa to the password in that Secret, so the operator generates one only while no
+// server has a password yet.
 func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
@@ -45,7 +45,8 @@ func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	case sc.Server.Spec.SAPasswordSecretRef == nil:
 		sc.GenerateSA = true
 	default:
-		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
+		sc.Refuse(v1alpha1.ReasonSecretMissing,
+			fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
 		sc.Requeue(scope.InputRecheck)
 	}
 	return nil
@@ -65,7 +66,8 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 			"Add the key to the Secret; sa then gets the password that you put into it")
 	case !ok:
 		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
-			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, or name another key in spec.saPasswordSecretRef", secret.Name, key))
+			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, "+
+				"or name another key in spec.saPasswordSecretRef", secret.Name, key))
 	case why == "":
 		sc.SAPasswordFlaw = flaw.InUse("sa")
 	default:
@@ -81,8 +83,8 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	}
 }
 
-// hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one of the
-// volumes, perhaps by an earlier resource of the same name.
+// hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one
+// of the volumes, perhaps by an earlier resource of the same name.
 func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
 	if scope.Started(sc.Server) {
 		return true, nil
@@ -100,7 +102,8 @@ func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error)
 	return false, nil
 }
 
-// markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not change a user's Secret.
+// markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not
+// change a user's Secret.
 func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return

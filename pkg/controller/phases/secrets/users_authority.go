@@ -26,7 +26,9 @@ type signer struct {
 func (a *signer) signs(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !a.Permits(name) || !slices.ContainsFunc(a.allowed, func(pattern string) bool {
-			return pattern == name || pattern == "*" || (strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:]))
+			return pattern == name ||
+				pattern == "*" ||
+				(strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:]))
 		})
 	})
 }
@@ -37,8 +39,8 @@ func (a *signer) lacks(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(signed, name) })
 }
 
-// usersAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it is unusable; in
-// that case it records a problem.
+// usersAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it
+// is unusable; in that case it records a problem.
 func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
@@ -49,7 +51,10 @@ func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, 
 		sc.Requeue(scope.InputRecheck)
 		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, why)
 		if scope.Started(sc.Server) {
-			sc.AddProblem(scope.Problem{Reason: reason, Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem})
+			sc.AddProblem(scope.Problem{
+				Reason:  reason,
+				Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem,
+			})
 		} else { // no server must begin with a certificate that its clients do not trust
 			sc.Refuse(reason, sc.Expiries.AuthorityProblem)
 		}
@@ -66,32 +71,45 @@ func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, 
 	sc.Expiries.ServerAuthority = a.Expires()
 	if lacking := a.lacks(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
 		sc.Requeue(scope.InputRecheck)
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
-			"the certificates lack %s of spec.tls.dnsNames. The annotation %s of Secret %s must list such names, and the CA's name constraints must permit them",
-			strings.Join(lacking, ", "), v1alpha1.AnnotationAllowedNames, name)})
+		sc.AddProblem(scope.Problem{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf(
+				"the certificates lack %s of spec.tls.dnsNames. The annotation %s of Secret %s must list such names, "+
+					"and the CA's name constraints must permit them",
+				strings.Join(lacking, ", "), v1alpha1.AnnotationAllowedNames, name),
+		})
 	}
 	return a, nil
 }
 
-// readSigner returns the authority of a Secret, or why it cannot be used. Without the owner's consent, it signs only names in the
-// namespace's domain. Short names are not among those: for a Service "bank" in the namespace "dev", one is bank.dev.
+// readSigner returns the authority of a Secret, or why it cannot be used. Without the owner's consent, it
+// signs only names in the namespace's domain. Short names are not among those: for a Service "bank" in
+// the namespace "dev", one is bank.dev.
 func (s *Keeper) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
 	switch {
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
 		return nil, "belongs to the operator. Name a Secret of your own"
 	case secret.Labels[v1alpha1.LabelUsable] != v1alpha1.UsableAsAuthority:
-		return nil, "is not marked for that use. To allow it: " + advice.On(secret.Namespace, "secret", secret.Name).Relabel(v1alpha1.LabelUsable, v1alpha1.UsableAsAuthority)
+		return nil, "is not marked for that use. To allow it: " +
+			advice.On(secret.Namespace, "secret", secret.Name).Relabel(v1alpha1.LabelUsable, v1alpha1.UsableAsAuthority)
 	}
-	authority, err := certs.ReadAuthority(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], s.Clock.Now())
+	authority, err := certs.ReadAuthority(
+		secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], s.Clock.Now(),
+	)
 	if err != nil {
 		return nil, fmt.Sprintf("cannot be used: %v", err)
 	}
 	own := "*." + secret.Namespace + ".svc"
-	listed := strings.Fields(strings.ToLower(strings.ReplaceAll(secret.Annotations[v1alpha1.AnnotationAllowedNames], ",", " ")))
+	listed := strings.Fields(strings.ToLower(
+		strings.ReplaceAll(secret.Annotations[v1alpha1.AnnotationAllowedNames], ",", " "),
+	))
 	a := &signer{UsersAuthority: authority, allowed: append(listed, own, own+"."+s.ClusterDomain)}
-	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool { return slices.Contains(sc.Server.Spec.TLS.DNSNames, name) })
+	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool {
+		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
+	})
 	if lacking := a.lacks(needed); len(lacking) > 0 {
-		return nil, fmt.Sprintf("cannot be used: the CA's name constraints do not permit %s. They must permit %s", lacking[0], own[2:])
+		return nil, fmt.Sprintf("cannot be used: the CA's name constraints do not permit %s. They must permit %s",
+			lacking[0], own[2:])
 	}
 	return a, ""
 }

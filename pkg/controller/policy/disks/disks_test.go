@@ -22,13 +22,22 @@ func volume(size int64, percent float64) Volume {
 	q := corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(size*gib, resource.BinarySI)}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-demo-0"}}
 	claim.Spec.Resources.Requests, claim.Status.Capacity = q, q.DeepCopy()
-	return Volume{Replica: "demo-0", Spec: v1alpha1.Volume{Kind: v1alpha1.VolumeData}, Claim: claim}.measured(size, percent)
+	return Volume{
+		Replica: "demo-0",
+		Spec:    v1alpha1.Volume{Kind: v1alpha1.VolumeData},
+		Claim:   claim,
+	}.measured(size, percent)
 }
 
 func (v Volume) measured(size int64, percent float64) Volume {
 	usable := size * gib / 1000 * 900
 	used := int64(float64(usable) / 100 * percent)
-	v.Use = &ag.VolumeUse{Kind: "data", TotalBytes: size * gib / 100 * 95, UsedBytes: used, AvailableBytes: usable - used}
+	v.Use = &ag.VolumeUse{
+		Kind:           "data",
+		TotalBytes:     size * gib / 100 * 95,
+		UsedBytes:      used,
+		AvailableBytes: usable - used,
+	}
 	return v
 }
 
@@ -71,35 +80,175 @@ func TestWanted(t *testing.T) {
 		volumes     []Volume
 		want        string
 	}{
-		"no PVC yet":                         {size: "100Gi", limit: "1Ti", volumes: nil, want: "100Gi"},
-		"no limit, no growth":                {size: "100Gi", limit: "", volumes: []Volume{volume(100, 99), volume(200, 10)}, want: "100Gi"},
-		"below 85%":                          {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 84.9)}, want: "100Gi"},
-		"at 85%":                             {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 85)}, want: "120Gi"},
-		"the fullest decides":                {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10), volume(100, 100), volume(100, 86)}, want: "139Gi"},
-		"whole GiB":                          {size: "1Gi", limit: "1Ti", volumes: []Volume{volume(1, 90)}, want: "2Gi"},
-		"the last step is short":             {size: "100Gi", limit: "110G", volumes: []Volume{volume(100, 90)}, want: "110000000000"},
-		"at the limit":                       {size: "100Gi", limit: "120Gi", volumes: []Volume{volume(120, 99)}, want: "120Gi"},
-		"the spec is below the PVCs":         {size: "10Gi", limit: "1Ti", volumes: []Volume{volume(100, 10)}, want: "100Gi"},
-		"the spec is above a step":           {size: "300Gi", limit: "1Ti", volumes: []Volume{volume(100, 90)}, want: "300Gi"},
-		"a smaller one catches up first":     {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 10), volume(100, 100)}, want: "120Gi"},
-		"but not beyond the limit":           {size: "100Gi", limit: "150Gi", volumes: []Volume{volume(900, 10), volume(100, 10)}, want: "150Gi"},
-		"a step is pending":                  {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 100).asks("120Gi")}, want: "120Gi"},
-		"a lower limit ends a failing step":  {size: "100Gi", limit: "110Gi", volumes: []Volume{volume(100, 100).asks("120Gi")}, want: "110Gi"},
-		"measured before the step ended":     {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 0).measured(100, 99)}, want: "120Gi"},
-		"a replica that is down delays none": {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 85), volume(100, 0).silent().asks("120Gi")}, want: "144Gi"},
-		"not measured":                       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 0).silent()}, want: "100Gi"},
-		"the node's file system":             {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 0).measured(500, 95)}, want: "100Gi"},
-		"another kind":                       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10), log}, want: "100Gi"},
-		"a backup does not fit":              {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 75).needs(112)}, want: "140Gi"},
-		"it has grown for that backup":       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(140, 54).needs(112)}, want: "140Gi"},
-		"no backup lifts the limit":          {size: "100Gi", limit: "110Gi", volumes: []Volume{volume(100, 75).needs(112)}, want: "110Gi"},
-		"a restore gets all at once":         {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10).awaits(400), volume(100, 10)}, want: "500Gi"},
-		"it has grown for that restore":      {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(500, 2).awaits(400)}, want: "500Gi"},
-		"no restore lifts the limit":         {size: "100Gi", limit: "450Gi", volumes: []Volume{volume(100, 10).awaits(400)}, want: "450Gi"},
-		"fills fast":                         {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 60).fullIn(9 * time.Minute)}, want: "145Gi"},
-		"very fast: twice at most":           {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 60).fullIn(time.Minute)}, want: "200Gi"},
-		"fills, but there is time":           {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 80).fullIn(time.Hour)}, want: "100Gi"},
-		"a first load into an empty volume":  {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 30).fullIn(time.Minute)}, want: "100Gi"},
+		"no PVC yet": {size: "100Gi", limit: "1Ti", volumes: nil, want: "100Gi"},
+		"no limit, no growth": {
+			size:    "100Gi",
+			limit:   "",
+			volumes: []Volume{volume(100, 99), volume(200, 10)},
+			want:    "100Gi",
+		},
+		"below 85%": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 84.9)},
+			want:    "100Gi",
+		},
+		"at 85%": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 85)},
+			want:    "120Gi",
+		},
+		"the fullest decides": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 10), volume(100, 100), volume(100, 86)},
+			want:    "139Gi",
+		},
+		"whole GiB": {
+			size:    "1Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(1, 90)},
+			want:    "2Gi",
+		},
+		"the last step is short": {
+			size:    "100Gi",
+			limit:   "110G",
+			volumes: []Volume{volume(100, 90)},
+			want:    "110000000000",
+		},
+		"at the limit": {
+			size:    "100Gi",
+			limit:   "120Gi",
+			volumes: []Volume{volume(120, 99)},
+			want:    "120Gi",
+		},
+		"the spec is below the PVCs": {
+			size:    "10Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 10)},
+			want:    "100Gi",
+		},
+		"the spec is above a step": {
+			size:    "300Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 90)},
+			want:    "300Gi",
+		},
+		"a smaller one catches up first": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(120, 10), volume(100, 100)},
+			want:    "120Gi",
+		},
+		"but not beyond the limit": {
+			size:    "100Gi",
+			limit:   "150Gi",
+			volumes: []Volume{volume(900, 10), volume(100, 10)},
+			want:    "150Gi",
+		},
+		"a step is pending": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 100).asks("120Gi")},
+			want:    "120Gi",
+		},
+		"a lower limit ends a failing step": {
+			size:    "100Gi",
+			limit:   "110Gi",
+			volumes: []Volume{volume(100, 100).asks("120Gi")},
+			want:    "110Gi",
+		},
+		"measured before the step ended": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(120, 0).measured(100, 99)},
+			want:    "120Gi",
+		},
+		"a replica that is down delays none": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(120, 85), volume(100, 0).silent().asks("120Gi")},
+			want:    "144Gi",
+		},
+		"not measured": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 0).silent()},
+			want:    "100Gi",
+		},
+		"the node's file system": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 0).measured(500, 95)},
+			want:    "100Gi",
+		},
+		"another kind": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 10), log},
+			want:    "100Gi",
+		},
+		"a backup does not fit": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 75).needs(112)},
+			want:    "140Gi",
+		},
+		"it has grown for that backup": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(140, 54).needs(112)},
+			want:    "140Gi",
+		},
+		"no backup lifts the limit": {
+			size:    "100Gi",
+			limit:   "110Gi",
+			volumes: []Volume{volume(100, 75).needs(112)},
+			want:    "110Gi",
+		},
+		"a restore gets all at once": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 10).awaits(400), volume(100, 10)},
+			want:    "500Gi",
+		},
+		"it has grown for that restore": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(500, 2).awaits(400)},
+			want:    "500Gi",
+		},
+		"no restore lifts the limit": {
+			size:    "100Gi",
+			limit:   "450Gi",
+			volumes: []Volume{volume(100, 10).awaits(400)},
+			want:    "450Gi",
+		},
+		"fills fast": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 60).fullIn(9 * time.Minute)},
+			want:    "145Gi",
+		},
+		"very fast: twice at most": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 60).fullIn(time.Minute)},
+			want:    "200Gi",
+		},
+		"fills, but there is time": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 80).fullIn(time.Hour)},
+			want:    "100Gi",
+		},
+		"a first load into an empty volume": {
+			size:    "100Gi",
+			limit:   "1Ti",
+			volumes: []Volume{volume(100, 30).fullIn(time.Minute)},
+			want:    "100Gi",
+		},
 	} {
 		spec := v1alpha1.Volume{Kind: v1alpha1.VolumeData, Size: resource.MustParse(c.size)}
 		if c.limit != "" {
@@ -120,9 +269,14 @@ type watcher struct {
 }
 
 func (w *watcher) see(v Volume, at time.Time) (metav1.ConditionStatus, string, string) {
-	s := &v1alpha1.VolumeStatus{Requested: v.Claim.Spec.Resources.Requests.Storage().String(), Capacity: v.Claim.Status.Capacity.Storage().String(), Message: w.note}
+	s := &v1alpha1.VolumeStatus{
+		Requested: v.Claim.Spec.Resources.Requests.Storage().String(),
+		Capacity:  v.Claim.Status.Capacity.Storage().String(),
+		Message:   w.note,
+	}
 	ShowUse(s, w.shown, v.Use, at)
-	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s, []Seen{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
+	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s,
+		[]Seen{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
 	if v.Use == nil {
 		w.Unmeasured = []string{"demo-0 does not respond"}
 	}
@@ -140,15 +294,27 @@ func TestPressure_HasHysteresis(t *testing.T) {
 		shown   int32
 		status  metav1.ConditionStatus
 	}{
-		{percent: silent, shown: 0, status: "Unknown"}, {percent: 49, shown: 45, status: "False"}, {percent: 50.1, shown: 50, status: "False"}, {percent: 49.9, shown: 50, status: "False"}, {percent: 47, shown: 45, status: "False"}, {percent: silent, shown: 45, status: "Unknown"},
-		{percent: 84.9, shown: 80, status: "False"}, {percent: 85.1, shown: 85, status: "True"}, {percent: 84.9, shown: 85, status: "True"}, {percent: silent, shown: 85, status: "True"}, {percent: 80.1, shown: 80, status: "True"}, {percent: 79.9, shown: 80, status: "False"},
-		{percent: 84, shown: 80, status: "False"}, {percent: 99.2, shown: 100, status: "True"},
+		{percent: silent, shown: 0, status: "Unknown"},
+		{percent: 49, shown: 45, status: "False"},
+		{percent: 50.1, shown: 50, status: "False"},
+		{percent: 49.9, shown: 50, status: "False"},
+		{percent: 47, shown: 45, status: "False"},
+		{percent: silent, shown: 45, status: "Unknown"},
+		{percent: 84.9, shown: 80, status: "False"},
+		{percent: 85.1, shown: 85, status: "True"},
+		{percent: 84.9, shown: 85, status: "True"},
+		{percent: silent, shown: 85, status: "True"},
+		{percent: 80.1, shown: 80, status: "True"},
+		{percent: 79.9, shown: 80, status: "False"},
+		{percent: 84, shown: 80, status: "False"},
+		{percent: 99.2, shown: 100, status: "True"},
 	} {
 		v := volume(60, step.percent)
 		if step.percent == silent {
 			v = v.silent()
 		}
-		if status, _, message := w.see(v, now); status != step.status || ptr.Deref(w.shown.UsedPercent, 0) != step.shown {
+		if status, _, message := w.see(v, now); status != step.status ||
+			ptr.Deref(w.shown.UsedPercent, 0) != step.shown {
 			t.Errorf("step %d: %s, %d%%: %s", i, status, ptr.Deref(w.shown.UsedPercent, 0), message)
 		}
 	}
@@ -180,7 +346,11 @@ func TestPressure_TheTextOfASteadyWriterRarelyChanges(t *testing.T) {
 func TestPressure_SaysWhatHappensNext(t *testing.T) {
 	t.Parallel()
 	failing := volume(60, 90).asks("80Gi")
-	failing.Claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{Type: corev1.PersistentVolumeClaimControllerResizeError, Status: "True", Message: "wait 6 hours"}}
+	failing.Claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
+		Type:    corev1.PersistentVolumeClaimControllerResizeError,
+		Status:  "True",
+		Message: "wait 6 hours",
+	}}
 	held := volume(60, 90)
 	held.Use.HeldLogBytes = 31 * gib
 	for _, c := range []struct {
@@ -188,18 +358,64 @@ func TestPressure_SaysWhatHappensNext(t *testing.T) {
 		v            Volume
 		reason, want string
 	}{
-		{w: watcher{}, v: volume(60, 87).fullIn(9 * time.Hour), reason: "VolumeFilling", want: "the data volume of demo-0 (60Gi) is about 85% full: at the current rate it is full at 2027-01-04T18:00:00Z; " +
-			"it does not grow automatically, because spec.storage.growth.maxSize is not set; hint: kubectl mssql resize demo --storage 90Gi -n db"},
-		{w: watcher{}, v: volume(60, 100).upTo("60Gi"), reason: "GrowthLimitReached", want: "is full: writes fail as soon as a file must grow; it has reached the 60Gi of spec.storage.growth.maxSize; hint: kubectl mssql resize demo --max-storage 90Gi -n db"},
-		{w: watcher{note: "exceeded quota"}, v: volume(60, 90).upTo("1Ti"), reason: "ExpansionUnsupported", want: "it cannot be expanded: exceeded quota"},
-		{w: watcher{note: "from 60Gi to 80Gi"}, v: volume(60, 90).asks("80Gi").upTo("80Gi"), reason: "VolumeFilling", want: "it is being expanded to 80Gi"},
+		{
+			w:      watcher{},
+			v:      volume(60, 87).fullIn(9 * time.Hour),
+			reason: "VolumeFilling",
+			want: "the data volume of demo-0 (60Gi) is about 85% full: " +
+				"at the current rate it is full at 2027-01-04T18:00:00Z; " +
+				"it does not grow automatically, because spec.storage.growth.maxSize is not set; hint: " +
+				"kubectl mssql resize demo --storage 90Gi -n db",
+		},
+		{
+			w:      watcher{},
+			v:      volume(60, 100).upTo("60Gi"),
+			reason: "GrowthLimitReached",
+			want: "is full: writes fail as soon as a file must grow; " +
+				"it has reached the 60Gi of spec.storage.growth.maxSize; hint: " +
+				"kubectl mssql resize demo --max-storage 90Gi -n db",
+		},
+		{
+			w:      watcher{note: "exceeded quota"},
+			v:      volume(60, 90).upTo("1Ti"),
+			reason: "ExpansionUnsupported",
+			want:   "it cannot be expanded: exceeded quota",
+		},
+		{
+			w:      watcher{note: "from 60Gi to 80Gi"},
+			v:      volume(60, 90).asks("80Gi").upTo("80Gi"),
+			reason: "VolumeFilling",
+			want:   "it is being expanded to 80Gi",
+		},
 		{w: watcher{}, v: failing, reason: "VolumeFilling", want: "failed, and Kubernetes tries again: wait 6 hours"},
-		{w: watcher{}, v: volume(60, 0).measured(500, 90), reason: "ExpansionUnsupported", want: "only free space on that file system helps"},
-		{w: watcher{}, v: volume(60, 0).measured(20, 90).upTo("1Ti"), reason: "VolumeFilling", want: "its file system is smaller than its PVC"},
-		{w: watcher{Server: Server{Paused: true}}, v: volume(60, 90).upTo("1Ti"), reason: "VolumeFilling", want: "hint: kubectl mssql resume demo -n db"},
-		{w: watcher{waits: []string{"demo-2"}}, v: held, reason: "VolumeFilling", want: "cannot be truncated until it reaches demo-2, and takes over 50% of the volume"},
+		{
+			w:      watcher{},
+			v:      volume(60, 0).measured(500, 90),
+			reason: "ExpansionUnsupported",
+			want:   "only free space on that file system helps",
+		},
+		{
+			w:      watcher{},
+			v:      volume(60, 0).measured(20, 90).upTo("1Ti"),
+			reason: "VolumeFilling",
+			want:   "its file system is smaller than its PVC",
+		},
+		{
+			w:      watcher{Server: Server{Paused: true}},
+			v:      volume(60, 90).upTo("1Ti"),
+			reason: "VolumeFilling",
+			want:   "hint: kubectl mssql resume demo -n db",
+		},
+		{
+			w:      watcher{waits: []string{"demo-2"}},
+			v:      held,
+			reason: "VolumeFilling",
+			want:   "cannot be truncated until it reaches demo-2, and takes over 50% of the volume",
+		},
 	} {
-		if status, reason, message := c.w.see(c.v, now); status != "True" || reason != c.reason || !strings.Contains(message, c.want) {
+		if status, reason, message := c.w.see(c.v, now); status != "True" ||
+			reason != c.reason ||
+			!strings.Contains(message, c.want) {
 			t.Errorf("%s, %s: %s\nwant %s: %s", status, reason, message, c.reason, c.want)
 		}
 	}
@@ -211,10 +427,15 @@ func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 	stuck := volume(10, 86).upTo("10Gi")
 	stuck.Spec.Kind = v1alpha1.VolumeLog
 	stuck.Claim.Name = "log-demo-0"
-	s := Server{Name: "demo", Volumes: []Seen{
-		{Volume: growing, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](95)}}, {Volume: stuck, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](85)}},
-	}}
-	if _, reason, message := s.Pressure(); reason != "GrowthLimitReached" || !strings.Contains(message, "almost full: data-demo-0; hint: kubectl mssql resize demo --max-log-storage 15Gi") {
+	s := Server{
+		Name: "demo",
+		Volumes: []Seen{
+			{Volume: growing, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](95)}},
+			{Volume: stuck, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](85)}},
+		},
+	}
+	if _, reason, message := s.Pressure(); reason != "GrowthLimitReached" ||
+		!strings.Contains(message, "almost full: data-demo-0; hint: kubectl mssql resize demo --max-log-storage 15Gi") {
 		t.Errorf("%s: %s", reason, message)
 	}
 }
@@ -240,7 +461,10 @@ func TestRecheck(t *testing.T) {
 	t.Parallel()
 	of := func(v Volume) ag.Manager { return ag.Manager{Volumes: []ag.VolumeUse{*v.Use}} }
 	got := [...]time.Duration{
-		Recheck(ag.Manager{}, true), Recheck(of(volume(9, 10)), false), Recheck(of(volume(9, 10)), true), Recheck(of(volume(9, 10).fullIn(lead)), false),
+		Recheck(ag.Manager{}, true),
+		Recheck(of(volume(9, 10)), false),
+		Recheck(of(volume(9, 10)), true),
+		Recheck(of(volume(9, 10).fullIn(lead)), false),
 	}
 	if got != [...]time.Duration{0, time.Minute, 15 * time.Second, 5 * time.Second} {
 		t.Error(got)

@@ -14,32 +14,35 @@ import (
 const (
 	// highPercent starts an expansion and raises StoragePressure, which ends below lowPercent.
 	highPercent, lowPercent = 85, 80
-	// From earlyPercent on, a volume is also expanded if it is full within lead: the time that a slow CSI driver may need.
+	// From earlyPercent on, a volume is also expanded if it is full within lead: the time that a slow CSI
+	// driver may need.
 	earlyPercent = 50
 	lead         = 10 * time.Minute
-	// An expansion leaves the volume usedAfter full. It multiplies the size by leastFactor to mostFactor: clouds allow few
-	// changes a day, and none can be undone.
+	// An expansion leaves the volume usedAfter full. It multiplies the size by leastFactor to mostFactor: clouds allow
+	// few changes a day, and none can be undone.
 	usedAfter               = 0.65
 	leastFactor, mostFactor = 1.2, 2
 
 	gib = 1 << 30
 )
 
-// Wanted returns the size that all PVCs of one kind need. Without a maxSize, that is the size in the spec. It ignores the volumes
-// of other kinds.
+// Wanted returns the size that all PVCs of one kind need. Without a maxSize, that is the size in the spec. It ignores
+// the volumes of other kinds.
 func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	if spec.MaxSize == nil {
 		return spec.Size
 	}
 	var largest int64
-	same := slices.DeleteFunc(slices.Clone(volumes), func(v Volume) bool { return v.Spec.Kind != spec.Kind || v.Claim.DeletionTimestamp != nil })
+	same := slices.DeleteFunc(slices.Clone(volumes), func(v Volume) bool {
+		return v.Spec.Kind != spec.Kind || v.Claim.DeletionTimestamp != nil
+	})
 	for _, v := range same {
 		largest = max(largest, v.requested())
 	}
 	size := largest
 	for _, v := range same {
-		// A volume that is behind the others catches up first. Expansions of other volumes do not delay this one, because
-		// that of a replica which is down may never end.
+		// A volume that is behind the others catches up first. Expansions of other volumes do not delay this one,
+		// because that of a replica which is down may never end.
 		if v.requested() == largest && v.due() {
 			size = max(size, v.step())
 		}
@@ -56,11 +59,13 @@ func (v Volume) due() bool {
 	if v.Use == nil || v.expanding() || v.shared() || v.undersized() {
 		return false
 	}
-	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes || v.Use.Percent() >= highPercent || (v.Use.Percent() >= earlyPercent && fullWithin(*v.Use, lead))
+	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes ||
+		v.Use.Percent() >= highPercent ||
+		(v.Use.Percent() >= earlyPercent && fullWithin(*v.Use, lead))
 }
 
-// step returns the size after one expansion. It leaves room beside a backup, whose file would otherwise start the next one. A restore
-// knows its size, so it gets all of it at once.
+// step returns the size after one expansion. It leaves room beside a backup, whose file would otherwise start the next
+// one. A restore knows its size, so it gets all of it at once.
 func (v Volume) step() int64 {
 	size := float64(v.size())
 	need := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*lead.Seconds()
@@ -75,8 +80,8 @@ func fullWithin(u ag.VolumeUse, d time.Duration) bool {
 
 func wholeGiB(bytes float64) int64 { return int64(math.Ceil(bytes/gib)) * gib }
 
-// Recheck returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is true if one of
-// its volumes has a maxSize.
+// Recheck returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is true if
+// one of its volumes has a maxSize.
 func Recheck(m ag.Manager, grows bool) time.Duration {
 	var again time.Duration
 	for _, u := range m.Volumes {

@@ -49,9 +49,11 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 		reason, message = s.describe(high)
 		return metav1.ConditionTrue, reason, message
 	case len(s.Unmeasured) > 0:
-		return metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "the use of some volumes is unknown: " + strings.Join(s.Unmeasured, "; ")
+		return metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "the use of some volumes is unknown: " +
+			strings.Join(s.Unmeasured, "; ")
 	}
-	return metav1.ConditionFalse, v1alpha1.ReasonAsExpected, fmt.Sprintf("every volume is less than %d%% full", highPercent)
+	return metav1.ConditionFalse, v1alpha1.ReasonAsExpected, fmt.Sprintf("every volume is less than %d%% full",
+		highPercent)
 }
 
 // percent is the measured use, or the last known one: a full volume is not solved by a server that no longer responds.
@@ -97,7 +99,8 @@ func (v Seen) state() string {
 	case percent == 100:
 		return text + "is full: writes fail as soon as a file must grow"
 	case v.Status.FullAt != nil:
-		return text + fmt.Sprintf("is about %d%% full: at the current rate it is full at %s", percent, humanize.RFC3339(v.Status.FullAt.Time))
+		return text + fmt.Sprintf("is about %d%% full: at the current rate it is full at %s",
+			percent, humanize.RFC3339(v.Status.FullAt.Time))
 	default:
 		return text + fmt.Sprintf("is about %d%% full", percent)
 	}
@@ -108,7 +111,8 @@ func (v Seen) heldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("the transaction log of %s cannot be truncated until it reaches %s", v.Replica, humanize.Names(v.LogWaitsFor))
+	text := fmt.Sprintf("the transaction log of %s cannot be truncated until it reaches %s",
+		v.Replica, humanize.Names(v.LogWaitsFor))
 	if tenths := min(10*v.Use.HeldLogBytes/max(v.Use.SizeBytes(), 1), 9); tenths > 0 {
 		text += fmt.Sprintf(", and takes over %d%% of the volume", 10*tenths)
 	}
@@ -132,23 +136,53 @@ func (s Server) outlook(v Seen) outlook {
 	}
 	switch failure := workload.ResizeError(v.Claim); {
 	case v.shared():
-		return outlook{reason: unsupported, text: "it shares a file system that is larger than its PVC, so only free space on that file system helps"}
+		return outlook{
+			reason: unsupported,
+			text:   "it shares a file system that is larger than its PVC, so only free space on that file system helps",
+		}
 	case !v.expanding() && v.Status.Message != "":
 		return outlook{reason: unsupported, text: "it cannot be expanded: " + v.Status.Message}
 	case v.expanding() && failure != "":
-		return outlook{reason: filling, text: "its expansion to " + v.Status.Requested + " failed, and Kubernetes tries again: " + failure}
+		return outlook{
+			reason: filling,
+			text:   "its expansion to " + v.Status.Requested + " failed, and Kubernetes tries again: " + failure,
+		}
 	case v.expanding():
 		return outlook{reason: filling, text: "it is being expanded to " + v.Status.Requested, automatic: true}
 	case v.undersized():
-		return outlook{reason: filling, text: "its file system is smaller than its PVC: either an expansion has just finished, or the storage has less space than the PVC says"}
+		return outlook{
+			reason: filling,
+			text: "its file system is smaller than its PVC: either an expansion has just finished, " +
+				"or the storage has less space than the PVC says",
+		}
 	case limit == nil:
-		return outlook{reason: filling, text: "it does not grow automatically, because " + kind.MaxSizeField() + " is not set", hint: resize(kind.SizeFlag())}
+		return outlook{
+			reason: filling,
+			text:   "it does not grow automatically, because " + kind.MaxSizeField() + " is not set",
+			hint:   resize(kind.SizeFlag()),
+		}
 	case v.size() >= limit.Value():
-		return outlook{reason: v1alpha1.ReasonGrowthLimitReached, text: "it has reached the " + limit.String() + " of " + kind.MaxSizeField(), hint: resize(kind.MaxSizeFlag())}
+		return outlook{
+			reason: v1alpha1.ReasonGrowthLimitReached,
+			text:   "it has reached the " + limit.String() + " of " + kind.MaxSizeField(),
+			hint:   resize(kind.MaxSizeFlag()),
+		}
 	case s.Paused:
-		return outlook{reason: filling, text: "it does not grow while " + s.Name + " is paused", hint: advice.For(s.Namespace, s.Name).Resume()}
+		return outlook{
+			reason: filling,
+			text:   "it does not grow while " + s.Name + " is paused",
+			hint:   advice.For(s.Namespace, s.Name).Resume(),
+		}
 	case v.Use == nil:
-		return outlook{reason: filling, text: "it does not grow automatically without a new measurement", hint: resize(kind.SizeFlag())}
+		return outlook{
+			reason: filling,
+			text:   "it does not grow automatically without a new measurement",
+			hint:   resize(kind.SizeFlag()),
+		}
 	}
-	return outlook{reason: filling, text: fmt.Sprintf("the operator expands it from %d%% on", highPercent), automatic: true}
+	return outlook{
+		reason:    filling,
+		text:      fmt.Sprintf("the operator expands it from %d%% on", highPercent),
+		automatic: true,
+	}
 }

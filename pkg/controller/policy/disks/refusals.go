@@ -8,12 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// The pause after a refusal doubles from firstPause to longestPause. It stays short because the volume keeps filling after a
-// person has raised the quota.
+// The pause after a refusal doubles from firstPause to longestPause. It stays short because the volume keeps filling
+// after a person has raised the quota.
 const firstPause, longestPause = 30 * time.Second, 5 * time.Minute
 
-// Refusals remembers the automatic expansions that the API server has refused, by PVC. The zero value is ready, and it is safe
-// for concurrent use.
+// Refusals remembers the automatic expansions that the API server has refused, by PVC. The zero value is ready, and it
+// is safe for concurrent use.
 type Refusals struct {
 	mu   sync.Mutex
 	last map[types.UID]refusal
@@ -26,8 +26,8 @@ type refusal struct {
 	pause      time.Duration
 }
 
-// Standing returns the last refusal for a PVC until it is time for the next attempt or the spec has another generation, and
-// then nil.
+// Standing returns the last refusal for a PVC until it is time for the next attempt or the spec has
+// another generation, and then nil.
 func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -16,8 +16,8 @@ const (
 	percentSlack = 2
 )
 
-// ShowUse sets the use and the forecast in s. It keeps those of before, which may be nil, while they are close enough, so that a
-// measurement rarely causes a write. A volume that is not measured keeps its last use until its size changes.
+// ShowUse sets the use and the forecast in s. It keeps those of before, which may be nil, while they are close enough,
+// so that a measurement rarely causes a write. A volume that is not measured keeps its last use until its size changes.
 func ShowUse(s, before *v1alpha1.VolumeStatus, use *ag.VolumeUse, now time.Time) {
 	if before == nil || before.Capacity != s.Capacity {
 		before = &v1alpha1.VolumeStatus{}

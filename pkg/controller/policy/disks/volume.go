@@ -38,10 +38,10 @@ func (v Volume) size() int64 { return max(v.requested(), v.capacity()) }
 
 func (v Volume) expanding() bool { return v.capacity() < v.requested() }
 
-// shared reports whether the file system is much larger than the PVC. Provisioners such as local-path hand out directories
-// of the node's file system, which no expansion enlarges.
+// shared reports whether the file system is much larger than the PVC. Provisioners such as local-path hand out
+// directories of the node's file system, which no expansion enlarges.
 func (v Volume) shared() bool { return v.Use != nil && v.Use.TotalBytes > v.size()+v.size()/10 }
 
-// undersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%. Either the
-// measurement is older than an expansion, or the provisioner has promised more than the node has.
+// undersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%. Either
+// the measurement is older than an expansion, or the provisioner has promised more than the node has.
 func (v Volume) undersized() bool { return v.Use != nil && v.Use.TotalBytes < v.capacity()/100*87 }

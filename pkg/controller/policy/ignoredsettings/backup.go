@@ -34,5 +34,7 @@ func ofBackup(b *v1alpha1.BackupSpec) []string {
 	if len(fields) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("with backup.mode %s these settings have no effect: %s", b.Mode, strings.Join(fields, ", "))}
+	return []string{
+		fmt.Sprintf("with backup.mode %s these settings have no effect: %s", b.Mode, strings.Join(fields, ", ")),
+	}
 }

@@ -12,9 +12,14 @@ func TestBackupFieldsThatTheModeDoesNotUseAreNamed(t *testing.T) {
 	for mode, want := range map[v1alpha1.BackupMode]string{
 		"":                        "",
 		v1alpha1.BackupDiscardLog: "with backup.mode DiscardLog these settings have no effect: backup.retentionDays",
-		v1alpha1.BackupExternal:   "with backup.mode External these settings have no effect: backup.retentionDays, backup.excludedDatabases",
+		v1alpha1.BackupExternal: "with backup.mode External these settings have no effect: backup.retentionDays, " +
+			"backup.excludedDatabases",
 	} {
-		if got := strings.Join(ofBackup(&v1alpha1.BackupSpec{Mode: mode, RetentionDays: 7, ExcludedDatabases: []string{"x"}}), ""); got != want {
+		if got := strings.Join(ofBackup(&v1alpha1.BackupSpec{
+			Mode:              mode,
+			RetentionDays:     7,
+			ExcludedDatabases: []string{"x"},
+		}), ""); got != want {
 			t.Errorf("%s: %s", mode, got)
 		}
 	}

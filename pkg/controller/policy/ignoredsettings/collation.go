@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// otherCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it creates
-// its system databases.
+// otherCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it
+// creates its system databases.
 func otherCollation(r Running) []string {
 	want := ""
 	for _, e := range r.Server.Spec.AdditionalEnvVars {
@@ -23,6 +23,10 @@ func otherCollation(r Running) []string {
 	if want == "" || len(others) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("MSSQL_COLLATION in additionalEnvVars is %s, but %s. The variable applies only to the first start on an empty volume, so a server on a new volume "+
-		"would get another collation: restore the earlier value, or move the databases to new servers", want, strings.Join(others, ", "))}
+	return []string{
+		fmt.Sprintf("MSSQL_COLLATION in additionalEnvVars is %s, but %s. "+
+			"The variable applies only to the first start on an empty volume, so a server on a new volume "+
+			"would get another collation: restore the earlier value, or move the databases to new servers",
+			want, strings.Join(others, ", ")),
+	}
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// otherEdition reports servers whose edition differs from the spec. A server can keep the edition of its first start, and a
-// product key selects its own.
+// otherEdition reports servers whose edition differs from the spec. A server can keep the edition of its first start,
+// and a product key selects its own.
 func otherEdition(r Running) []string {
 	want := r.Server.Spec.Edition
 	var others []string
@@ -20,9 +20,11 @@ func otherEdition(r Running) []string {
 	if len(others) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("edition is %s, but %s. Check which edition your license covers", want, strings.Join(others, ", "))}
+	return []string{
+		fmt.Sprintf("edition is %s, but %s. Check which edition your license covers", want, strings.Join(others, ", ")),
+	}
 }
 
-// editionOf returns the edition that a name of the spec or of SERVERPROPERTY('Edition') means, or "" if it is unknown. Both
-// licenses of Enterprise count as one.
+// editionOf returns the edition that a name of the spec or of SERVERPROPERTY('Edition') means, or "" if it is unknown.
+// Both licenses of Enterprise count as one.
 func editionOf(name string) string { return strings.TrimSuffix(ag.EditionOf(name, "").Name, "Core") }

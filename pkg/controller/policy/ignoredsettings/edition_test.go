@@ -24,7 +24,10 @@ func TestOtherEdition(t *testing.T) {
 		{spec: "Enterprise", runs: "Enterprise Developer Edition (64-bit)", differs: true},
 		{spec: "Standard", runs: "Standard Developer Edition (64-bit)", differs: true},
 	} {
-		r := Running{Server: desired.Server{Spec: &v1alpha1.ServerSpec{Edition: c.spec}, Replicas: []string{"db-0"}}, Editions: map[string]string{"db-0": c.runs}}
+		r := Running{
+			Server:   desired.Server{Spec: &v1alpha1.ServerSpec{Edition: c.spec}, Replicas: []string{"db-0"}},
+			Editions: map[string]string{"db-0": c.runs},
+		}
 		if got := otherEdition(r); len(got) > 0 != c.differs {
 			t.Errorf("%s and %q: %q", c.spec, c.runs, got)
 		}

@@ -1,5 +1,5 @@
-// Package ignoredsettings finds the settings in a spec that have no effect, for now or permanently. Its results become the
-// condition SettingsIgnored.
+// Package ignoredsettings finds the settings in a spec that have no effect, for now or permanently. Its results become
+// the condition SettingsIgnored.
 package ignoredsettings
 
 import (
@@ -24,7 +24,13 @@ func OfGroup(g *v1alpha1.SQLServerAvailabilityGroup, r Running) []string {
 
 // OfInstance is OfGroup for a standalone instance.
 func OfInstance(i *v1alpha1.SQLServerInstance, r Running) []string {
-	return slices.Concat(ofPause(i.Annotations), byServers(r), ofService("service", i.Spec.Service), ofAdditional(i.Spec.AdditionalServices), ofBackup(i.Spec.Backup))
+	return slices.Concat(
+		ofPause(i.Annotations),
+		byServers(r),
+		ofService("service", i.Spec.Service),
+		ofAdditional(i.Spec.AdditionalServices),
+		ofBackup(i.Spec.Backup),
+	)
 }
 
 // ofPause reports an annotation that looks like a pause and is none.
@@ -33,7 +39,10 @@ func ofPause(annotations map[string]string) []string {
 	if value == "" || value == "true" || value == "false" {
 		return nil
 	}
-	return []string{fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`, v1alpha1.AnnotationPaused, value)}
+	return []string{
+		fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`,
+			v1alpha1.AnnotationPaused, value),
+	}
 }
 
 func ofAdditional(services []v1alpha1.AdditionalServiceSpec) []string {
@@ -57,18 +66,21 @@ func ofService(field string, spec v1alpha1.ServiceSpec) []string {
 	if kind == corev1.ServiceTypeLoadBalancer {
 		return []string{field + " has no externalTrafficPolicy Local, without which healthCheckNodePort has no effect"}
 	}
-	return []string{fmt.Sprintf("%s has serviceType %s, with which these settings have no effect: %s", field, kind, strings.Join(unused, ", "))}
+	return []string{
+		fmt.Sprintf("%s has serviceType %s, with which these settings have no effect: %s",
+			field, kind, strings.Join(unused, ", ")),
+	}
 }
 
-// changed reports whether a field is set to a value other than its default. Admission fills in defaults, so being set is not
-// enough.
+// changed reports whether a field is set to a value other than its default. Admission fills in defaults,
+// so being set is not enough.
 func changed[T comparable](value, byDefault T) bool {
 	var unset T
 	return value != unset && value != byDefault
 }
 
-// byNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its commits are
-// not monitored.
+// byNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its
+// commits are not monitored.
 func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
@@ -115,7 +127,8 @@ func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		out = append(out, field+" has no effect while automaticFailover.enabled is false")
 	}
 	if g.Spec.AutomaticFailover.CrashLoopDelaySeconds > 0 {
-		out = append(out, "automaticFailover.crashLoopDelaySeconds has no effect while automaticFailover.enabled is false")
+		out = append(out,
+			"automaticFailover.crashLoopDelaySeconds has no effect while automaticFailover.enabled is false")
 	}
 	if g.Spec.AutomaticFailover.AllowDataLoss {
 		out = append(out, "automaticFailover.allowDataLoss has no effect while automaticFailover.enabled is false")
@@ -123,8 +136,8 @@ func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return out
 }
 
-// preference reports preferred replicas that are not synchronous. The operator switches over automatically only to a replica
-// that has every commit.
+// preference reports preferred replicas that are not synchronous. The operator switches over automatically only to a
+// replica that has every commit.
 func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, field := g.Spec.Preference()
 	if !g.AutomaticFailoverEnabled() {
@@ -135,15 +148,19 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	}
 	var out []string
 	for i, r := range g.Replicas() {
-		if name := g.ReplicaName(i); slices.Contains(preferred, name) && changed(r.AvailabilityMode, v1alpha1.SynchronousCommit) {
-			out = append(out, fmt.Sprintf("%s has no effect: %s is %s, and only a SynchronousCommit replica can take over without data loss", field, name, r.AvailabilityMode))
+		if name := g.ReplicaName(i); slices.Contains(preferred, name) &&
+			changed(r.AvailabilityMode, v1alpha1.SynchronousCommit) {
+			out = append(out, fmt.Sprintf(
+				"%s has no effect: %s is %s, and only a SynchronousCommit replica can take over without data loss",
+				field, name, r.AvailabilityMode,
+			))
 		}
 	}
 	return out
 }
 
-// cappedThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once its write
-// lease has expired, whatever they say.
+// cappedThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once
+// its write lease has expired, whatever they say.
 func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !g.AutomaticFailoverEnabled() {
 		return nil
@@ -154,7 +171,8 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var out []string
 	if a.CrashLoopDelaySeconds > 0 {
 		if a.MinTimeBetweenFailoversSeconds == 0 {
-			out = append(out, "automaticFailover.crashLoopDelaySeconds has no effect while minTimeBetweenFailoversSeconds is 0")
+			out = append(out,
+				"automaticFailover.crashLoopDelaySeconds has no effect while minTimeBetweenFailoversSeconds is 0")
 		}
 		a.MinTimeBetweenFailoversSeconds = 0 // the delay uses all of it
 	}
@@ -166,7 +184,8 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		{name: "minTimeBetweenFailoversSeconds", value: a.MinTimeBetweenFailoversSeconds, byDefault: 60},
 	} {
 		if changed(f.value, f.byDefault) && time.Duration(f.value)*time.Second > limit {
-			out = append(out, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is replaced after about %s, when its write lease has expired",
+			out = append(out, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is "+
+				"replaced after about %s, when its write lease has expired",
 				f.name, f.value, humanize.Age(limit)))
 		}
 	}

@@ -52,54 +52,100 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	}{
 		"defaults":            {change: func(*group) {}, want: nil},
 		"defaults under NONE": {change: func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, want: nil},
-		"settings under NONE": {change: func(g *group) {
-			g.Spec.ClusterType = v1alpha1.ClusterTypeNone
-			g.Spec.Durability = v1alpha1.DurabilityRequired
-			g.Spec.PreferredPrimary = "shop-1"
-			g.Spec.RelaxAfterSeconds = 60
-		}, want: []string{"NONE", "durability, relaxAfterSeconds, preferredPrimary"}},
-		"a fixed number under NONE counts": {change: func(g *group) {
-			g.Spec.ClusterType = v1alpha1.ClusterTypeNone
-			g.Spec.Durability = v1alpha1.DurabilityRequired
-			g.Spec.RequiredSynchronizedSecondariesToCommit = ptr.To(int32(1))
-		}, want: nil},
+		"settings under NONE": {
+			change: func(g *group) {
+				g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+				g.Spec.Durability = v1alpha1.DurabilityRequired
+				g.Spec.PreferredPrimary = "shop-1"
+				g.Spec.RelaxAfterSeconds = 60
+			},
+			want: []string{"NONE", "durability, relaxAfterSeconds, preferredPrimary"},
+		},
+		"a fixed number under NONE counts": {
+			change: func(g *group) {
+				g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+				g.Spec.Durability = v1alpha1.DurabilityRequired
+				g.Spec.RequiredSynchronizedSecondariesToCommit = ptr.To(int32(1))
+			},
+			want: nil,
+		},
 		"preferred primary": {change: func(g *group) { g.Spec.PreferredPrimary = "shop-1" }, want: nil},
-		"preferred primary, failover off": {change: func(g *group) {
-			g.Spec.PreferredPrimary, g.Spec.AutomaticFailover.Enabled = "shop-1", ptr.To(false)
-		}, want: []string{"preferredPrimary", "automaticFailover.enabled"}},
-		"forced failover, failover off": {change: func(g *group) {
-			g.Spec.AutomaticFailover.AllowDataLoss, g.Spec.AutomaticFailover.Enabled = true, ptr.To(false)
-		}, want: []string{"allowDataLoss", "automaticFailover.enabled"}},
-		"a documented setting of mssql.conf": {change: func(g *group) {
-			g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "4096", "traceflag.traceflag0": "3226", "sqlagent.Enabled": "true"}
-		}, want: nil},
-		"a misspelled setting of mssql.conf": {change: func(g *group) {
-			g.Spec.MSSQLConf = map[string]string{"memory.memorylimit": "4096", "sqlagent.enabled": "true"}
-		}, want: []string{"document: memory.memorylimit. "}},
-		"preferred primary, asynchronous": {change: func(g *group) {
-			g.Spec.PreferredPrimary = "shop-1"
-			g.Spec.Replicas[1].AvailabilityMode = v1alpha1.AsynchronousCommit
-		}, want: []string{"shop-1 is AsynchronousCommit"}},
-		"threshold below the limit": {change: func(g *group) { g.Spec.AutomaticFailover.FailoverThresholdSeconds = 12 }, want: nil},
-		"a long window for the crash loop delay": {change: func(g *group) {
-			g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
-			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
-		}, want: nil},
-		"no window for the crash loop delay": {change: func(g *group) {
-			g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
-			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 0
-		}, want: []string{"crashLoopDelaySeconds has no effect"}},
-		"thresholds above the limit": {change: func(g *group) {
-			g.Spec.AutomaticFailover.FailoverThresholdSeconds = 90
-			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
-		}, want: []string{"failoverThresholdSeconds is 90", "minTimeBetweenFailoversSeconds is 600"}},
-		"a node port without a port on the nodes": {change: func(g *group) { g.Spec.Listener.NodePort = 30001 }, want: []string{"listener has serviceType ClusterIP", "nodePort"}},
-		"settings of a load balancer without one": {change: func(g *group) {
-			g.Spec.ReadOnlyListener.ServiceType = corev1.ServiceTypeNodePort
-			g.Spec.ReadOnlyListener.NodePort = 30001
-			g.Spec.ReadOnlyListener.LoadBalancerSourceRanges = []string{"10.0.0.0/8"}
-			g.Spec.ReadOnlyListener.LoadBalancerClass = "x"
-		}, want: []string{"readOnlyListener has serviceType NodePort", "no effect: loadBalancerSourceRanges, loadBalancerClass"}},
+		"preferred primary, failover off": {
+			change: func(g *group) {
+				g.Spec.PreferredPrimary, g.Spec.AutomaticFailover.Enabled = "shop-1", ptr.To(false)
+			},
+			want: []string{"preferredPrimary", "automaticFailover.enabled"},
+		},
+		"forced failover, failover off": {
+			change: func(g *group) {
+				g.Spec.AutomaticFailover.AllowDataLoss, g.Spec.AutomaticFailover.Enabled = true, ptr.To(false)
+			},
+			want: []string{"allowDataLoss", "automaticFailover.enabled"},
+		},
+		"a documented setting of mssql.conf": {
+			change: func(g *group) {
+				g.Spec.MSSQLConf = map[string]string{
+					"memory.memorylimitmb": "4096",
+					"traceflag.traceflag0": "3226",
+					"sqlagent.Enabled":     "true",
+				}
+			},
+			want: nil,
+		},
+		"a misspelled setting of mssql.conf": {
+			change: func(g *group) {
+				g.Spec.MSSQLConf = map[string]string{"memory.memorylimit": "4096", "sqlagent.enabled": "true"}
+			},
+			want: []string{"document: memory.memorylimit. "},
+		},
+		"preferred primary, asynchronous": {
+			change: func(g *group) {
+				g.Spec.PreferredPrimary = "shop-1"
+				g.Spec.Replicas[1].AvailabilityMode = v1alpha1.AsynchronousCommit
+			},
+			want: []string{"shop-1 is AsynchronousCommit"},
+		},
+		"threshold below the limit": {
+			change: func(g *group) { g.Spec.AutomaticFailover.FailoverThresholdSeconds = 12 },
+			want:   nil,
+		},
+		"a long window for the crash loop delay": {
+			change: func(g *group) {
+				g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
+				g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
+			},
+			want: nil,
+		},
+		"no window for the crash loop delay": {
+			change: func(g *group) {
+				g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
+				g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 0
+			},
+			want: []string{"crashLoopDelaySeconds has no effect"},
+		},
+		"thresholds above the limit": {
+			change: func(g *group) {
+				g.Spec.AutomaticFailover.FailoverThresholdSeconds = 90
+				g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
+			},
+			want: []string{"failoverThresholdSeconds is 90", "minTimeBetweenFailoversSeconds is 600"},
+		},
+		"a node port without a port on the nodes": {
+			change: func(g *group) { g.Spec.Listener.NodePort = 30001 },
+			want:   []string{"listener has serviceType ClusterIP", "nodePort"},
+		},
+		"settings of a load balancer without one": {
+			change: func(g *group) {
+				g.Spec.ReadOnlyListener.ServiceType = corev1.ServiceTypeNodePort
+				g.Spec.ReadOnlyListener.NodePort = 30001
+				g.Spec.ReadOnlyListener.LoadBalancerSourceRanges = []string{"10.0.0.0/8"}
+				g.Spec.ReadOnlyListener.LoadBalancerClass = "x"
+			},
+			want: []string{
+				"readOnlyListener has serviceType NodePort",
+				"no effect: loadBalancerSourceRanges, loadBalancerClass",
+			},
+		},
 	} {
 		g, r := threeServers()
 		defaults(g)
@@ -124,12 +170,22 @@ func TestServicesWhoseNamesServersDoNotHaveAreNamed(t *testing.T) {
 		restarted       int // of shop-2's container; 0 for never
 		want            string
 	}{
-		"with the group":            {issued: 1, created: 1},
-		"a new Service":             {issued: 7, created: 7, want: "the one of shop-0, shop-1, shop-2 does not have the name of Service reports yet. To restart: kubectl mssql restart shop -n sales"},
-		"one server has it":         {issued: 7, created: 7, restarted: 8, want: "the one of shop-0, shop-1 does not"},
-		"a renewed certificate":     {issued: 7, created: 1},
-		"a Service created again":   {issued: 1, created: 7},
-		"a restart before the name": {issued: 7, created: 7, restarted: 6, want: "the one of shop-0, shop-1, shop-2 does not"},
+		"with the group": {issued: 1, created: 1},
+		"a new Service": {
+			issued:  7,
+			created: 7,
+			want: "the one of shop-0, shop-1, shop-2 does not have the name of Service reports yet. To restart: " +
+				"kubectl mssql restart shop -n sales",
+		},
+		"one server has it":       {issued: 7, created: 7, restarted: 8, want: "the one of shop-0, shop-1 does not"},
+		"a renewed certificate":   {issued: 7, created: 1},
+		"a Service created again": {issued: 1, created: 7},
+		"a restart before the name": {
+			issued:    7,
+			created:   7,
+			restarted: 6,
+			want:      "the one of shop-0, shop-1, shop-2 does not",
+		},
 	} {
 		g, r := threeServers()
 		g.Spec.AdditionalServices = []v1alpha1.AdditionalServiceSpec{{Name: "reports"}}
@@ -139,7 +195,10 @@ func TestServicesWhoseNamesServersDoNotHaveAreNamed(t *testing.T) {
 		}
 		if c.restarted > 0 {
 			running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(at(c.restarted))}
-			r.Pods["shop-2"].Status.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, State: corev1.ContainerState{Running: running}}}
+			r.Pods["shop-2"].Status.ContainerStatuses = []corev1.ContainerStatus{{
+				Name:  v1alpha1.ContainerName,
+				State: corev1.ContainerState{Running: running},
+			}}
 		}
 		if got := of(g, r); !strings.Contains(got, c.want) || (got != "") != (c.want != "") {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
@@ -158,14 +217,18 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 	}
 	have(r.Pods["shop-2"])
 	got := of(g, r)
-	if want := "podLabels, imagePullSecrets: a change applies to new pods only, and the pods of shop-0, shop-1 are older. " +
+	if want := "podLabels, imagePullSecrets: a change applies to new pods only, and the pods of shop-0, " +
+		"shop-1 are older. " +
 		"To replace them: kubectl mssql restart shop -n sales"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	// A group that is not initialized cannot be restarted, and what is replaced anyway waits for no person.
 	g.Status.InitializationComplete = false
 	r.Outdated = []string{"shop-1"}
-	if got, want := of(g, r), "the pods of shop-0 are older. To replace them: kubectl delete pod shop-0 -n sales"; !strings.HasSuffix(got, want) {
+	if got, want := of(g, r),
+		"the pods of shop-0 are older. To replace them: kubectl delete pod shop-0 -n sales"; !strings.HasSuffix(
+		got, want,
+	) {
 		t.Errorf("%q, want %q", got, want)
 	}
 	have(r.Pods["shop-0"])
@@ -177,7 +240,15 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 
 func TestAPauseWithAnotherValueIsNamed(t *testing.T) {
 	t.Parallel()
-	for value, named := range map[string]bool{"true": false, "false": false, "": false, "True": true, "1": true, "yes": true, strings.Repeat("x", 1e5): true} {
+	for value, named := range map[string]bool{
+		"true":                   false,
+		"false":                  false,
+		"":                       false,
+		"True":                   true,
+		"1":                      true,
+		"yes":                    true,
+		strings.Repeat("x", 1e5): true,
+	} {
 		g, r := threeServers()
 		g.Annotations = map[string]string{v1alpha1.AnnotationPaused: value}
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: g.ObjectMeta}

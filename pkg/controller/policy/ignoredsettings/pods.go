@@ -31,32 +31,38 @@ type Running struct {
 
 // byServers reports the settings, common to groups and instances, that the running servers do not have.
 func byServers(r Running) []string {
-	out := slices.Concat(otherCollation(r), unknownTimezone(r.Server.Spec.Timezone), otherEdition(r), ofServerSettings(r))
+	out := slices.Concat(
+		otherCollation(r), unknownTimezone(r.Server.Spec.Timezone), otherEdition(r), ofServerSettings(r),
+	)
 	var unknown []string
 	for _, key := range config.UndocumentedSettings(r.Server.Spec.MSSQLConf) {
 		if now := config.Successor(key); now != "" {
-			out = append(out, fmt.Sprintf("mssqlConf has %s, which Microsoft no longer documents. Its successor is %s", key, now))
+			out = append(out,
+				fmt.Sprintf("mssqlConf has %s, which Microsoft no longer documents. Its successor is %s", key, now))
 		} else {
 			unknown = append(unknown, key)
 		}
 	}
 	if len(unknown) > 0 {
-		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. SQL Server ignores names that it does not know: check the spelling",
+		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. "+
+			"SQL Server ignores names that it does not know: check the spelling",
 			strings.Join(unknown, ", ")))
 	}
 	if fields, replicas := waitForNewPods(r); len(fields) > 0 {
-		out = append(out, fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
-			strings.Join(fields, ", "), strings.Join(replicas, ", "), newPods(r.Server, replicas)))
+		out = append(out,
+			fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
+				strings.Join(fields, ", "), strings.Join(replicas, ", "), newPods(r.Server, replicas)))
 	}
 	if services, replicas := unknownToServers(r); len(services) > 0 {
-		out = append(out, fmt.Sprintf("SQL Server reads its certificate when it starts: the one of %s does not have the name of Service %s yet. To restart: %s",
+		out = append(out, fmt.Sprintf("SQL Server reads its certificate when it starts: "+
+			"the one of %s does not have the name of Service %s yet. To restart: %s",
 			strings.Join(replicas, ", "), strings.Join(services, ", "), newPods(r.Server, replicas)))
 	}
 	return out
 }
 
-// newPods returns the command that replaces the pods of these replicas. A group cannot be restarted until it is initialized, so
-// it needs a different command then.
+// newPods returns the command that replaces the pods of these replicas. A group cannot be restarted until it is
+// initialized, so it needs a different command then.
 func newPods(s desired.Server, replicas []string) string {
 	if s.Group != nil && !s.Group.Status.InitializationComplete {
 		return advice.On(s.Namespace, "pod", strings.Join(replicas, " ")).Delete()
@@ -64,8 +70,8 @@ func newPods(s desired.Server, replicas []string) string {
 	return advice.For(s.Namespace, s.Name).Restart()
 }
 
-// unknownToServers returns the Services that are newer than the certificate with which a server started, and the affected
-// replicas.
+// unknownToServers returns the Services that are newer than the certificate with which a server started,
+// and the affected replicas.
 func unknownToServers(r Running) (services, replicas []string) {
 	for _, replica := range r.Server.Replicas {
 		pod := r.Pods[replica]
@@ -119,13 +125,23 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 		}{
 			{name: "podLabels", waits: differ(spec.PodLabels, want.Labels, pod.Labels)},
 			{name: "podAnnotations", waits: differ(spec.PodAnnotations, want.Annotations, pod.Annotations)},
-			{name: "imagePullPolicy", waits: spec.ImagePullPolicy != "" && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
-				return c.Name == v1alpha1.ContainerName && c.ImagePullPolicy != spec.ImagePullPolicy
-			})},
-			{name: "the cloud identity in serviceAccount", waits: pod.Annotations[v1alpha1.AnnotationAccountDigest] != r.Server.AccountDigest()},
-			{name: "imagePullSecrets", waits: slices.ContainsFunc(spec.ImagePullSecrets, func(s corev1.LocalObjectReference) bool {
-				return !slices.Contains(pod.Spec.ImagePullSecrets, s)
-			})},
+			{
+				name: "imagePullPolicy",
+				waits: spec.ImagePullPolicy != "" &&
+					slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+						return c.Name == v1alpha1.ContainerName && c.ImagePullPolicy != spec.ImagePullPolicy
+					}),
+			},
+			{
+				name:  "the cloud identity in serviceAccount",
+				waits: pod.Annotations[v1alpha1.AnnotationAccountDigest] != r.Server.AccountDigest(),
+			},
+			{
+				name: "imagePullSecrets",
+				waits: slices.ContainsFunc(spec.ImagePullSecrets, func(s corev1.LocalObjectReference) bool {
+					return !slices.Contains(pod.Spec.ImagePullSecrets, s)
+				}),
+			},
 		} {
 			if f.waits && !slices.Contains(fields, f.name) {
 				fields = append(fields, f.name)

@@ -13,7 +13,8 @@ import (
 // mostFindings bounds the findings about spec.serverSettings in one message.
 const mostFindings = 12
 
-// ofServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas with the same cause.
+// ofServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas
+// with the same cause.
 func ofServerSettings(r Running) []string {
 	spec := r.Server.Spec.ServerSettings
 	_, out := config.UsableOptions(spec)
@@ -43,10 +44,14 @@ func ofServerSettings(r Running) []string {
 		out = append(out[:mostFindings], fmt.Sprintf("%d more are not in use", more))
 	}
 	if len(older) > 0 {
-		out = append(out, fmt.Sprintf("the instance manager of %s is older and sets none. To replace it: %s", strings.Join(older, ", "), newPods(r.Server, older)))
+		out = append(out, fmt.Sprintf("the instance manager of %s is older and sets none. To replace it: %s",
+			strings.Join(older, ", "), newPods(r.Server, older)))
 	}
 	if len(behind) > 0 {
-		out = append(out, fmt.Sprintf("the last change has not reached %s yet. That takes up to two minutes, and waits during a pause", strings.Join(behind, ", ")))
+		out = append(out, fmt.Sprintf(
+			"the last change has not reached %s yet. That takes up to two minutes, and waits during a pause",
+			strings.Join(behind, ", "),
+		))
 	}
 	for i := range out {
 		out[i] = "serverSettings: " + out[i]
@@ -67,9 +72,11 @@ func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
 	case ag.SettingNeedsRestart:
 		return fmt.Sprintf("%q stays %d on %s until SQL Server restarts: %s", s.Name, s.Value, on, restart(r, replicas))
 	case ag.SettingChanged:
-		return fmt.Sprintf("%q was changed to %d on %s with sp_configure, and stays so. Put that value into the spec, or set the spec's value with sp_configure", s.Name, s.Value, on)
+		return fmt.Sprintf("%q was changed to %d on %s with sp_configure, and stays so. "+
+			"Put that value into the spec, or set the spec's value with sp_configure", s.Name, s.Value, on)
 	case ag.SettingBlocked:
-		return fmt.Sprintf("%q waits on %s, because RECONFIGURE also installs the pending value of %s. Set that back, or install it: %s",
+		return fmt.Sprintf("%q waits on %s, because RECONFIGURE also installs the pending value of %s. "+
+			"Set that back, or install it: %s",
 			s.Name, on, s.Detail, r.Server.SQLCommand(replicas[0], "RECONFIGURE"))
 	case ag.SettingRefused:
 	}

@@ -20,19 +20,43 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 	g.Spec.ServerSettings = map[string]int32{"max server memory": 1, "fill factor": 80}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.errorfile": "/x"}
 	with := func(ignored ...ag.IgnoredSetting) ag.Manager {
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.LevelDayTwo, Settings: &ag.Settings{Digest: config.OptionsDigest(g.Spec.ServerSettings), Ignored: ignored}}
+		return ag.Manager{
+			Reach:    ag.ReachOK,
+			Level:    ag.LevelDayTwo,
+			Settings: &ag.Settings{Digest: config.OptionsDigest(g.Spec.ServerSettings), Ignored: ignored},
+		}
 	}
-	unknown, behind := ag.IgnoredSetting{Name: "maxdop", Cause: ag.SettingUnknown}, with(ag.IgnoredSetting{Name: "stale", Cause: ag.SettingUnknown})
+	unknown, behind := ag.IgnoredSetting{Name: "maxdop", Cause: ag.SettingUnknown},
+		with(ag.IgnoredSetting{Name: "stale", Cause: ag.SettingUnknown})
 	behind.Settings.Digest = ""
-	got := strings.Join(byServers(Running{Server: desired.For(g), Managers: map[string]ag.Manager{
-		"demo-0": with(unknown, ag.IgnoredSetting{Name: "a", Cause: ag.SettingOutOfRange, Max: 1}, ag.IgnoredSetting{Name: "b", Cause: ag.SettingChanged, Value: 2}),
-		"demo-1": with(unknown, ag.IgnoredSetting{Name: "c", Cause: ag.SettingNeedsRestart}, ag.IgnoredSetting{Name: "d", Cause: ag.SettingBlocked, Detail: "e"}),
-		"demo-2": {Reach: ag.ReachOK, Level: ag.LevelLogins},
-		"demo-3": behind,
-	}}), "\n")
+	got := strings.Join(byServers(Running{
+		Server: desired.For(g),
+		Managers: map[string]ag.Manager{
+			"demo-0": with(unknown, ag.IgnoredSetting{
+				Name:  "a",
+				Cause: ag.SettingOutOfRange,
+				Max:   1,
+			}, ag.IgnoredSetting{
+				Name:  "b",
+				Cause: ag.SettingChanged,
+				Value: 2,
+			}),
+			"demo-1": with(unknown, ag.IgnoredSetting{Name: "c", Cause: ag.SettingNeedsRestart}, ag.IgnoredSetting{
+				Name:   "d",
+				Cause:  ag.SettingBlocked,
+				Detail: "e",
+			}),
+			"demo-2": {Reach: ag.ReachOK, Level: ag.LevelLogins},
+			"demo-3": behind,
+		},
+	}), "\n")
 	for _, want := range []string{
-		`"max server memory" is left out`, `"maxdop" is no option of SQL Server on demo-0, demo-1.`, `"a" must be from 0 to 1`, `"b" was changed to 2 on demo-0`,
-		"restarts: kubectl mssql restart demo demo-1 -n prod", `kubectl mssql sql demo --replica demo-1 -n prod -Q "RECONFIGURE"`,
+		`"max server memory" is left out`,
+		`"maxdop" is no option of SQL Server on demo-0, demo-1.`,
+		`"a" must be from 0 to 1`,
+		`"b" was changed to 2 on demo-0`,
+		"restarts: kubectl mssql restart demo demo-1 -n prod",
+		`kubectl mssql sql demo --replica demo-1 -n prod -Q "RECONFIGURE"`,
 		"manager of demo-2 is older", "has not reached demo-3 yet", "Its successor is sqlagent.errorlogfile",
 	} {
 		if !strings.Contains(got, want) {

@@ -6,10 +6,14 @@ import (
 	_ "time/tzdata" // The operator's image may have no zone database.
 )
 
-// unknownTimezone reports a misspelled zone. The C library takes UTC for a name that it does not know, without an error.
+// unknownTimezone reports a misspelled zone. The C library takes UTC for a name that it does not know,
+// without an error.
 func unknownTimezone(name string) []string {
 	if _, err := time.LoadLocation(name); err == nil && name != "Local" {
 		return nil
 	}
-	return []string{fmt.Sprintf("timezone is %q, which is not the name of a time zone, so the servers may run in UTC: write it like Europe/Berlin", name)}
+	return []string{
+		fmt.Sprintf("timezone is %q, which is not the name of a time zone, so the servers may run in UTC: "+
+			"write it like Europe/Berlin", name),
+	}
 }

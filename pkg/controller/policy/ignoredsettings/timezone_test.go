@@ -7,7 +7,13 @@ import (
 
 func TestAMisspelledTimezoneIsNamed(t *testing.T) {
 	t.Parallel()
-	for zone, named := range map[string]bool{"": false, "UTC": false, "Europe/Berlin": false, "Europe/Berln": true, "W. Europe Standard Time": true} {
+	for zone, named := range map[string]bool{
+		"":                        false,
+		"UTC":                     false,
+		"Europe/Berlin":           false,
+		"Europe/Berln":            true,
+		"W. Europe Standard Time": true,
+	} {
 		g, r := threeServers()
 		g.Spec.Timezone = zone
 		if got := of(g, r); strings.Contains(got, "not the name of a time zone") != named {

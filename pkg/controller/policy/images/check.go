@@ -62,7 +62,9 @@ func Check(f Facts) Verdict {
 	v := Verdict{Image: f.Recorded}
 	s := &v.Image
 	s.Accepted = cmp.Or(s.Accepted, f.inUse())
-	if p := f.Primary; p.Ready && p.Image != s.Accepted && (p.Image == f.Wanted || ag.NewerMajor(p.Version, s.Version)) {
+	if p := f.Primary; p.Ready &&
+		p.Image != s.Accepted &&
+		(p.Image == f.Wanted || ag.NewerMajor(p.Version, s.Version)) {
 		// The change was taken back, or a failover has upgraded the databases beyond the accepted image.
 		if p.Image != f.Wanted {
 			s.Refused = s.Accepted
@@ -125,17 +127,21 @@ func (v *Verdict) judge(f Facts, found Finding) {
 		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
 	case found.NoServer:
 		s.Refused = f.Wanted
-		v.refuse(v1alpha1.ReasonNotSQLServer, fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
+		v.refuse(v1alpha1.ReasonNotSQLServer,
+			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
 	case ag.NewerMajor(f.Primary.Version, version):
 		s.Refused = f.Wanted
 		s.RefusedVersion = version
-		v.refuse(v1alpha1.ReasonDowngrade, fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
-			f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), s.Accepted))
-	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version): // what runs still gets updates
+		v.refuse(v1alpha1.ReasonDowngrade,
+			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
+				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), s.Accepted))
+	// what runs still gets updates
+	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
 		s.Refused = f.Wanted
 		s.RefusedVersion = version
-		v.refuse(v1alpha1.ReasonEditionNotInVersion, fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
-			f.Wanted, ag.ProductName(version), f.Edition))
+		v.refuse(v1alpha1.ReasonEditionNotInVersion,
+			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
+				f.Wanted, ag.ProductName(version), f.Edition))
 	default:
 		s.Previous = cmp.Or(s.Previous, s.Accepted)
 		s.Accepted = f.Wanted

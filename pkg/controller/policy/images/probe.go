@@ -23,7 +23,8 @@ type Finding struct {
 	PullFailure string
 	// Done is true if the probe has ended, with or without a result.
 	Done bool
-	// Version is that of SQL Server in the image. NoServer is true if the image has none. With neither, Unchecked says why.
+	// Version is that of SQL Server in the image. NoServer is true if the image has none. With neither,
+	// Unchecked says why.
 	Version   string
 	NoServer  bool
 	Unchecked string

@@ -23,7 +23,8 @@ func LastPrimary(s *v1alpha1.SQLServerAvailabilityGroupStatus) string {
 	return ""
 }
 
-// VersionOf returns the version of a replica's server. If that does not respond, its instance manager may still know it.
+// VersionOf returns the version of a replica's server. If that does not respond, its instance manager may
+// still know it.
 func VersionOf(r *ag.Replica) string {
 	if r.Local.Version == "" && r.Manager.Product != nil {
 		return r.Manager.Product.Version
@@ -31,8 +32,8 @@ func VersionOf(r *ag.Replica) string {
 	return r.Local.Version
 }
 
-// ForPrimary returns the image for a new pod of the last primary, or of an instance. A crash or an eviction must not take the
-// step that waits for a person. restart is the restart request in progress for that pod, or nil.
+// ForPrimary returns the image for a new pod of the last primary, or of an instance. A crash or an eviction must not
+// take the step that waits for a person. restart is the restart request in progress for that pod, or nil.
 func ForPrimary(s v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) string {
 	if s.Previous != "" && manual && (restart == nil || !restart.Upgrade) {
 		return s.Previous
@@ -43,10 +44,12 @@ func ForPrimary(s v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) 
 // AwaitsRestart says that a server without a replica to take over is upgraded only on request.
 func AwaitsRestart(s v1alpha1.ImageStatus, namespace, name string) string {
 	if s.Version == "" {
-		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version cannot be undone. "+
+		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version "+
+			"cannot be undone. "+
 			"To start that image: %s", s.Accepted, advice.For(namespace, name).Restart())
 	}
-	return fmt.Sprintf("the upgrade to %s cannot be undone. To start it: %s", ag.ProductName(s.Version), advice.For(namespace, name).Restart())
+	return fmt.Sprintf("the upgrade to %s cannot be undone. To start it: %s",
+		ag.ProductName(s.Version), advice.For(namespace, name).Restart())
 }
 
 // Upgrade is what the versions in a group mean for its rollout.
@@ -62,7 +65,8 @@ type Upgrade struct {
 	Operation bool
 }
 
-// Apply completes the facts of a rollout. outdated lists all outdated replicas, also those that wait for something else.
+// Apply completes the facts of a rollout. outdated lists all outdated replicas, also those that wait for
+// something else.
 func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.RolloutFacts {
 	for i := range u.Snapshot.Replicas {
 		if r := &u.Snapshot.Replicas[i]; r.Mode == ag.ModeAsynchronous {
@@ -80,8 +84,8 @@ func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.Roll
 	return f
 }
 
-// stranded returns those of the outdated replicas that run an older major version than the primary. They get no commits from
-// it, so commits may be waiting for their upgrade.
+// stranded returns those of the outdated replicas that run an older major version than the primary. They get no commits
+// from it, so commits may be waiting for their upgrade.
 func (u Upgrade) stranded(outdated []string) []string {
 	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		r := u.Snapshot.Find(name)
@@ -95,9 +99,15 @@ func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
 	g := u.Group
 	kept := map[string]string{}
 	for _, name := range f.Outdated {
-		if r := u.Snapshot.Find(name); r != nil && name != f.Holder && u.Images[name] != u.Image.Accepted && ag.NewerMajor(VersionOf(r), u.Image.Version) {
-			kept[name] = fmt.Sprintf("the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",
-				name, ag.ProductName(VersionOf(r)), ag.ProductName(u.Image.Version), advice.For(g.Namespace, g.Name).Reinit(name))
+		if r := u.Snapshot.Find(name); r != nil &&
+			name != f.Holder &&
+			u.Images[name] != u.Image.Accepted &&
+			ag.NewerMajor(VersionOf(r), u.Image.Version) {
+			kept[name] = fmt.Sprintf(
+				"the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",
+				name, ag.ProductName(VersionOf(r)), ag.ProductName(u.Image.Version),
+				advice.For(g.Namespace, g.Name).Reinit(name),
+			)
 		}
 	}
 	if !g.ManualMajorVersion() || !slices.Contains(f.Outdated, f.Holder) {
@@ -105,8 +115,10 @@ func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
 	}
 	switch next := u.Snapshot.Find(f.Successor); {
 	case next.Upgrades(u.Snapshot.Find(f.Holder)):
-		kept[f.Holder] = fmt.Sprintf("the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
-			ag.ProductName(next.Local.Version), advice.For(g.Namespace, g.Name).Failover())
+		kept[f.Holder] = fmt.Sprintf(
+			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
+			ag.ProductName(next.Local.Version), advice.For(g.Namespace, g.Name).Failover(),
+		)
 	case f.Alone && u.Image.Previous != "" && !f.Allowed:
 		kept[f.Holder] = AwaitsRestart(u.Image, g.Namespace, g.Name)
 	}

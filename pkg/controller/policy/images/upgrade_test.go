@@ -20,40 +20,124 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		change      func(*Upgrade, *workload.RolloutFacts)
 		next, waits string
 	}{
-		"secondaries first":  {image: v2025, runs: []string{v2022, v2022, v2022}, change: manual, next: "db-2", waits: ""},
-		"asynchronous first": {image: v2025, runs: []string{v2022, v2022, v2022}, change: func(u *Upgrade, _ *workload.RolloutFacts) { u.Snapshot.Replicas[1].Mode = ag.ModeAsynchronous }, next: "db-1", waits: ""},
-		"Automatic":          {image: v2025, runs: []string{v2022, v2025, v2025}, change: nil, next: "db-0", waits: ""},
-		"Manual":             {image: v2025, runs: []string{v2022, v2025, v2025}, change: manual, next: "", waits: "kubectl mssql failover db -n prod"},
-		"Manual, with a restart request": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) {
-			manual(u, f)
-			f.Allowed = true
-			f.Ordered = "db-0"
-		}, next: "", waits: "kubectl mssql failover db"},
-		"Manual, but not caught up": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" }, next: "", waits: "behind"},
-		"Manual, another build":     {image: "16.0.9.9", runs: []string{v2022, "16.0.9.9"}, change: manual, next: "db-0", waits: ""},
-		"Manual, alone":             {image: v2025, runs: []string{v2022}, change: manual, next: "", waits: "kubectl mssql restart db -n prod"},
-		"Manual, alone, requested":  {image: v2025, runs: []string{v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true }, next: "db-0", waits: ""},
-		"the old primary at once": {image: v2025, runs: []string{v2025, v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy = "behind"
-			f.Busy = "db-2 is stopping"
-		}, next: "db-1", waits: ""},
-		"a new replica is seeded first": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy = "seeding"
-			f.Broken = []string{"db-2"}
-		}, next: "", waits: "seeding"},
-		"unless its pod cannot start": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy = "down"
-			f.Broken = []string{"db-2"}
-			u.Failing = []string{"db-2"}
-		}, next: "db-2", waits: ""},
-		"but not during a failover": {image: v2025, runs: []string{v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) {
-			u.Operation = true
-			f.Busy = "a failover"
-		}, next: "", waits: "a failover"},
-		"taken back": {image: v2022, runs: []string{v2022, v2022, v2025}, change: nil, next: "", waits: "kubectl mssql reinit db db-2 -n prod"},
-		"taken back with another change": {image: v2022, runs: []string{v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
-			f.Outdated = f.Replicas
-		}, next: "", waits: "kubectl mssql reinit db db-1"},
+		"secondaries first": {
+			image:  v2025,
+			runs:   []string{v2022, v2022, v2022},
+			change: manual,
+			next:   "db-2",
+			waits:  "",
+		},
+		"asynchronous first": {
+			image:  v2025,
+			runs:   []string{v2022, v2022, v2022},
+			change: func(u *Upgrade, _ *workload.RolloutFacts) { u.Snapshot.Replicas[1].Mode = ag.ModeAsynchronous },
+			next:   "db-1",
+			waits:  "",
+		},
+		"Automatic": {image: v2025, runs: []string{v2022, v2025, v2025}, change: nil, next: "db-0", waits: ""},
+		"Manual": {
+			image:  v2025,
+			runs:   []string{v2022, v2025, v2025},
+			change: manual,
+			next:   "",
+			waits:  "kubectl mssql failover db -n prod",
+		},
+		"Manual, with a restart request": {
+			image: v2025,
+			runs:  []string{v2022, v2025},
+			change: func(u *Upgrade, f *workload.RolloutFacts) {
+				manual(u, f)
+				f.Allowed = true
+				f.Ordered = "db-0"
+			},
+			next:  "",
+			waits: "kubectl mssql failover db",
+		},
+		"Manual, but not caught up": {
+			image:  v2025,
+			runs:   []string{v2022, v2025},
+			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" },
+			next:   "",
+			waits:  "behind",
+		},
+		"Manual, another build": {
+			image:  "16.0.9.9",
+			runs:   []string{v2022, "16.0.9.9"},
+			change: manual,
+			next:   "db-0",
+			waits:  "",
+		},
+		"Manual, alone": {
+			image:  v2025,
+			runs:   []string{v2022},
+			change: manual,
+			next:   "",
+			waits:  "kubectl mssql restart db -n prod",
+		},
+		"Manual, alone, requested": {
+			image:  v2025,
+			runs:   []string{v2022},
+			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true },
+			next:   "db-0",
+			waits:  "",
+		},
+		"the old primary at once": {
+			image: v2025,
+			runs:  []string{v2025, v2022, v2025},
+			change: func(_ *Upgrade, f *workload.RolloutFacts) {
+				f.Unhealthy = "behind"
+				f.Busy = "db-2 is stopping"
+			},
+			next:  "db-1",
+			waits: "",
+		},
+		"a new replica is seeded first": {
+			image: v2025,
+			runs:  []string{v2022, v2025, v2022},
+			change: func(_ *Upgrade, f *workload.RolloutFacts) {
+				f.Unhealthy = "seeding"
+				f.Broken = []string{"db-2"}
+			},
+			next:  "",
+			waits: "seeding",
+		},
+		"unless its pod cannot start": {
+			image: v2025,
+			runs:  []string{v2022, v2025, v2022},
+			change: func(u *Upgrade, f *workload.RolloutFacts) {
+				f.Unhealthy = "down"
+				f.Broken = []string{"db-2"}
+				u.Failing = []string{"db-2"}
+			},
+			next:  "db-2",
+			waits: "",
+		},
+		"but not during a failover": {
+			image: v2025,
+			runs:  []string{v2025, v2022},
+			change: func(u *Upgrade, f *workload.RolloutFacts) {
+				u.Operation = true
+				f.Busy = "a failover"
+			},
+			next:  "",
+			waits: "a failover",
+		},
+		"taken back": {
+			image:  v2022,
+			runs:   []string{v2022, v2022, v2025},
+			change: nil,
+			next:   "",
+			waits:  "kubectl mssql reinit db db-2 -n prod",
+		},
+		"taken back with another change": {
+			image: v2022,
+			runs:  []string{v2022, v2025},
+			change: func(_ *Upgrade, f *workload.RolloutFacts) {
+				f.Outdated = f.Replicas
+			},
+			next:  "",
+			waits: "kubectl mssql reinit db db-1",
+		},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Namespace = "prod"
@@ -66,7 +150,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		f := workload.RolloutFacts{Holder: "db-0", Alone: len(c.runs) == 1}
 		for i, version := range c.runs {
 			r := ag.Replica{Name: g.ReplicaName(i), Mode: ag.ModeSynchronous, Local: ag.Local{Version: version}}
-			u.Snapshot.Replicas, u.Images[r.Name], f.Replicas = append(u.Snapshot.Replicas, r), version, append(f.Replicas, r.Name)
+			u.Snapshot.Replicas, u.Images[r.Name], f.Replicas = append(u.Snapshot.Replicas, r), version,
+				append(f.Replicas, r.Name)
 			if version != c.image {
 				f.Outdated = append(f.Outdated, r.Name)
 			}
@@ -77,7 +162,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		if c.change != nil {
 			c.change(&u, &f)
 		}
-		if next, waits := workload.NextRollout(u.Apply(f, f.Outdated)); next != c.next || !strings.Contains(waits, c.waits) {
+		if next, waits := workload.NextRollout(u.Apply(f, f.Outdated)); next != c.next ||
+			!strings.Contains(waits, c.waits) {
 			t.Errorf("%s: %q, waiting because %q", name, next, waits)
 		}
 	}

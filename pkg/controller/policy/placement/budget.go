@@ -41,16 +41,18 @@ type Budget struct {
 
 // Timers is the memory behind the budget of one group. A new process starts with the zero value.
 type Timers struct {
-	// held is since when all evictions are blocked, and stuck since when a drain is blocked by so many missing replicas.
+	// held is since when all evictions are blocked, and stuck since when a drain is blocked by so many
+	// missing replicas.
 	held, stuck time.Time
 	missing     int
 	// position is the last Rebuild.Position.
 	position string
 }
 
-// Budget allows one eviction at a time, and none during a role change or while a synchronous replica is catching up. Readiness
-// alone is not enough: a pod is ready as soon as SQL Server accepts logins, so a node upgrade would evict the primary before any
-// replica can take over. A drain that a missing replica has blocked for HoldLimit gets one more eviction.
+// Budget allows one eviction at a time, and none during a role change or while a synchronous replica is
+// catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server accepts logins, so a
+// node upgrade would evict the primary before any replica can take over. A drain that a missing replica
+// has blocked for HoldLimit gets one more eviction.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	holding := t.holding(f, now)
 	relaxing := t.relaxing(f, now)
@@ -66,11 +68,14 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 		b.Keep = true
 		b.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
 	case len(f.Rebuild.Replicas) > 0:
-		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf("only one replica is synchronized: the operator holds evictions for the copies on %s, "+
-			"until they catch up or make no progress for %s", humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
+		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf("only one replica is synchronized: "+
+			"the operator holds evictions for the copies on %s, "+
+			"until they catch up or make no progress for %s",
+			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
 	default:
 		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf(
-			"the operator holds evictions until %s can take over, for at most %s after all pods are ready", humanize.Names(f.Behind), humanize.Age(HoldLimit))
+			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
+			humanize.Names(f.Behind), humanize.Age(HoldLimit))
 	}
 	if len(f.Missing) > 0 {
 		b.Blocked = missingText(f)
@@ -80,8 +85,8 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	return b
 }
 
-// holding reports whether there is a cause to block all evictions that has not used up its time. The time runs only while all
-// pods are ready, because otherwise the usual budget allows no eviction either.
+// holding reports whether there is a cause to block all evictions that has not used up its time. The time runs only
+// while all pods are ready, because otherwise the usual budget allows no eviction either.
 func (t *Timers) holding(f BudgetFacts, now time.Time) bool {
 	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
 		t.held = time.Time{}
@@ -97,8 +102,8 @@ func (t *Timers) holding(f BudgetFacts, now time.Time) bool {
 	return now.Sub(t.held) < HoldLimit
 }
 
-// relaxing reports whether missing replicas have blocked a drain for HoldLimit. Each further missing replica starts the time
-// again, so that a drain cannot take one pod after the other.
+// relaxing reports whether missing replicas have blocked a drain for HoldLimit. Each further missing replica starts the
+// time again, so that a drain cannot take one pod after the other.
 func (t *Timers) relaxing(f BudgetFacts, now time.Time) bool {
 	if !f.Drained || len(f.Missing) == 0 || !f.canSpare() {
 		t.stuck = time.Time{}

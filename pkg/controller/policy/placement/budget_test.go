@@ -22,12 +22,22 @@ func TestBudget(t *testing.T) {
 	for name, steps := range map[string][]step{
 		"healthy": {{after: 0, facts: BudgetFacts{Replicas: 3, Drained: true}, stay: 2, blocked: ""}},
 		"a switchover": {
-			{after: 0, facts: BudgetFacts{Replicas: 3, Operation: "switchover", Unknown: true}, stay: 3, blocked: "during the switchover"},
+			{
+				after:   0,
+				facts:   BudgetFacts{Replicas: 3, Operation: "switchover", Unknown: true},
+				stay:    3,
+				blocked: "during the switchover",
+			},
 			{after: time.Second, facts: BudgetFacts{Replicas: 3}, stay: 2, blocked: ""},
 		},
 		"a replica that never catches up": {
 			{after: 0, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 3, blocked: "until a-2 can take over"},
-			{after: HoldLimit - time.Second, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 3, blocked: "until a-2 can take over"},
+			{
+				after:   HoldLimit - time.Second,
+				facts:   BudgetFacts{Replicas: 3, Behind: one},
+				stay:    3,
+				blocked: "until a-2 can take over",
+			},
 			{after: time.Second, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 2, blocked: ""},
 		},
 		"a group that stays without a primary": {
@@ -43,22 +53,52 @@ func TestBudget(t *testing.T) {
 			{after: time.Second, facts: pending, stay: 3, blocked: "a-2 is not ready"},
 		},
 		"an asynchronous replica that stays pending": {
-			{after: 0, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true}, stay: 2, blocked: "a-2 is not ready"},
+			{
+				after:   0,
+				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true},
+				stay:    2,
+				blocked: "a-2 is not ready",
+			},
 			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true}, stay: 1, blocked: ""},
 		},
 		"each further eviction waits again": {
-			{after: 0, facts: BudgetFacts{Replicas: 5, Missing: one, Drained: true}, stay: 4, blocked: "a-2 is not ready"},
+			{
+				after:   0,
+				facts:   BudgetFacts{Replicas: 5, Missing: one, Drained: true},
+				stay:    4,
+				blocked: "a-2 is not ready",
+			},
 			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: one, Drained: true}, stay: 3, blocked: ""},
-			{after: time.Second, facts: BudgetFacts{Replicas: 5, Missing: two, Drained: true}, stay: 4, blocked: "a-2 and a-3 are not ready"},
+			{
+				after:   time.Second,
+				facts:   BudgetFacts{Replicas: 5, Missing: two, Drained: true},
+				stay:    4,
+				blocked: "a-2 and a-3 are not ready",
+			},
 			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: two, Drained: true}, stay: 2, blocked: ""},
 		},
 		"the last pod": {
 			{after: 0, facts: BudgetFacts{Replicas: 2, Missing: one, Drained: true}, stay: 1, blocked: "never allows"},
-			{after: time.Hour, facts: BudgetFacts{Replicas: 2, Missing: one, Drained: true}, stay: 1, blocked: "never allows"},
+			{
+				after:   time.Hour,
+				facts:   BudgetFacts{Replicas: 2, Missing: one, Drained: true},
+				stay:    1,
+				blocked: "never allows",
+			},
 		},
 		"the last replica with data, beside a witness": {
-			{after: 0, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, stay: 2, blocked: "never allows"},
-			{after: time.Hour, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, stay: 2, blocked: "never allows"},
+			{
+				after:   0,
+				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true},
+				stay:    2,
+				blocked: "never allows",
+			},
+			{
+				after:   time.Hour,
+				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true},
+				stay:    2,
+				blocked: "never allows",
+			},
 		},
 	} {
 		var timers Timers
@@ -69,7 +109,9 @@ func TestBudget(t *testing.T) {
 			if b.Keep {
 				b.MinAvailable = kept
 			}
-			if b.MinAvailable != s.stay || !strings.Contains(b.Blocked, s.blocked) || (b.Blocked == "") != (s.blocked == "") {
+			if b.MinAvailable != s.stay ||
+				!strings.Contains(b.Blocked, s.blocked) ||
+				(b.Blocked == "") != (s.blocked == "") {
 				t.Errorf("%s, step %d: got %+v, want %d and %q", name, i, b, s.stay, s.blocked)
 			}
 		}

@@ -36,8 +36,8 @@ func Sharing(pods map[string]*corev1.Pod) map[string][]string {
 	return on
 }
 
-// SharedNodes returns the nodes that run several replicas, each with a replica that a restart moves away, or with the reason
-// why there is none. It does not know how much room a node has.
+// SharedNodes returns the nodes that run several replicas, each with a replica that a restart moves away, or with the
+// reason why there is none. It does not know how much room a node has.
 func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 	var out []v1alpha1.SharedNode
 	sharing := Sharing(l.Pods)
@@ -93,8 +93,8 @@ func (l Layout) free(n *corev1.Node) bool {
 	return workload.ViewNode(n).Ready && !state.Draining(n)
 }
 
-// AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It returns
-// "" for any other pod.
+// AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It
+// returns "" for any other pod.
 func (l Layout) AwaitedNode(replica string) string {
 	volumes := l.Volumes[replica]
 	var nodes []string
@@ -114,5 +114,6 @@ func (l Layout) AwaitedNode(replica string) string {
 	if len(nodes) > 1 {
 		where = "can be used only on the nodes " + humanize.Names(nodes) + ", which are"
 	}
-	return fmt.Sprintf("the pod is pending: its volume %s being drained. It starts when the maintenance is over: %s", where, advice.Uncordon(nodes[0]))
+	return fmt.Sprintf("the pod is pending: its volume %s being drained. It starts when the maintenance is over: %s",
+		where, advice.Uncordon(nodes[0]))
 }

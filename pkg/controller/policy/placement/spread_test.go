@@ -20,16 +20,20 @@ func crowded() *Layout {
 	for _, name := range []string{"n0", "n1", "n2"} {
 		l.Nodes = append(l.Nodes, corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}},
-			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+			Status: corev1.NodeStatus{
+				Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
+			},
 		})
 	}
 	return l
 }
 
 func onlyOn(nodes ...string) *corev1.NodeSelector {
-	return &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{
-		{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: nodes},
-	}}}}
+	return &corev1.NodeSelector{
+		NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{
+			{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: nodes},
+		}}},
+	}
 }
 
 func volumeOn(nodes ...string) Volumes {
@@ -43,7 +47,9 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 	}
 	affinity := func(nodes ...string) func(*Layout) {
 		return func(l *Layout) {
-			l.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: onlyOn(nodes...)}}
+			l.Spec.Affinity = &corev1.Affinity{
+				NodeAffinity: &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: onlyOn(nodes...)},
+			}
 		}
 	}
 	const noNode = "no other node is free"
@@ -56,22 +62,35 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 		"it is cordoned":  {change: func(l *Layout) { l.Nodes[2].Spec.Unschedulable = true }, why: noNode},
 		"it is not ready": {change: func(l *Layout) { l.Nodes[2].Status.Conditions = nil }, why: noNode},
 		"it has a taint":  {change: taint, why: noNode},
-		"a tolerated taint": {change: func(l *Layout) {
-			taint(l)
-			l.Pods["a-0"].Spec.Tolerations = []corev1.Toleration{{Key: "gpu", Operator: corev1.TolerationOpExists}}
-		}, why: ""},
-		"a node selector":  {change: func(l *Layout) { l.Pods["a-0"].Spec.NodeSelector = map[string]string{"pool": "db"} }, why: noNode},
+		"a tolerated taint": {
+			change: func(l *Layout) {
+				taint(l)
+				l.Pods["a-0"].Spec.Tolerations = []corev1.Toleration{{Key: "gpu", Operator: corev1.TolerationOpExists}}
+			},
+			why: "",
+		},
+		"a node selector": {
+			change: func(l *Layout) { l.Pods["a-0"].Spec.NodeSelector = map[string]string{"pool": "db"} },
+			why:    noNode,
+		},
 		"a node affinity":  {change: affinity("n0", "n1"), why: noNode},
 		"no anti-affinity": {change: affinity("n0", "n2"), why: "no podAntiAffinity"},
-		"a local volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0") }, why: "volume of a-0 cannot be used"},
+		"a local volume": {
+			change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0") },
+			why:    "volume of a-0 cannot be used",
+		},
 		"a zonal volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0", "n2") }, why: ""},
 		"an unread volume": {change: func(l *Layout) { delete(l.Volumes, "a-0") }, why: "cannot tell"},
 	} {
 		l := crowded()
 		c.change(l)
 		got := l.SharedNodes()
-		if len(got) != 1 || got[0].Name != "n0" || strings.Join(got[0].Replicas, " ") != "a-0 a-2" ||
-			(got[0].Movable == "a-0") != (c.why == "") || got[0].Movable == "a-2" || !strings.Contains(got[0].Message, c.why) {
+		if len(got) != 1 ||
+			got[0].Name != "n0" ||
+			strings.Join(got[0].Replicas, " ") != "a-0 a-2" ||
+			(got[0].Movable == "a-0") != (c.why == "") ||
+			got[0].Movable == "a-2" ||
+			!strings.Contains(got[0].Message, c.why) {
 			t.Errorf("%s: got %+v, want %q", name, got, c.why)
 		}
 	}

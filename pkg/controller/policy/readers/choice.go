@@ -1,5 +1,5 @@
-// Package readers chooses the pods that the read-only Service routes to. It neither reads nor writes objects: the caller sets
-// the labels by which the Service selects.
+// Package readers chooses the pods that the read-only Service routes to. It neither reads nor writes objects: the
+// caller sets the labels by which the Service selects.
 package readers
 
 import (
@@ -24,7 +24,8 @@ type facts struct {
 // replica is the state of one replica that matters for routing reads.
 type replica struct {
 	Name string
-	// Ready is true if the pod is ready and not stopping. Primary and Readable come from its labels; at most one is true.
+	// Ready is true if the pod is ready and not stopping. Primary and Readable come from its labels; at
+	// most one is true.
 	Ready, Primary, Readable bool
 	Copies                   copyState
 	// Serves is true if the Service routes to the replica now.
@@ -48,16 +49,19 @@ func (r replica) fit() bool {
 	return r.Ready && r.Readable && (r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves))
 }
 
-// choose returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at once. It
-// is added again after ReturnsAfter, or earlier if no other replica serves. Without a limit on the lag, stale secondaries are
-// the last resort, as in release 0.1.0.
+// choose returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at
+// once. It is added again after ReturnsAfter, or earlier if no other replica serves. Without a limit on the lag, stale
+// secondaries are the last resort, as in release 0.1.0.
 func choose(f facts) map[string]bool {
 	fit := func(r replica) bool { return r.fit() }
 	for _, choice := range []struct {
 		allowed bool
 		take    func(replica) bool
 	}{
-		{allowed: true, take: func(r replica) bool { return r.fit() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) }},
+		{
+			allowed: true,
+			take:    func(r replica) bool { return r.fit() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) },
+		},
 		{allowed: f.Fallback, take: func(r replica) bool { return r.Ready && r.Primary }},
 		{allowed: true, take: fit},
 		{allowed: !f.Limited, take: func(r replica) bool { return r.Ready && r.Readable }},
@@ -75,8 +79,8 @@ func choose(f facts) map[string]bool {
 	return nil
 }
 
-// copiesOf returns the state of a secondary's databases from the primary's report. It skips a database that is still joining,
-// because the others can be read meanwhile. A connected secondary without databases is current.
+// copiesOf returns the state of a secondary's databases from the primary's report. It skips a database that is still
+// joining, because the others can be read meanwhile. A connected secondary without databases is current.
 func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
 	if remote == nil {
 		return copiesUnknown

@@ -39,23 +39,108 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 		fallback, limited bool
 		want              string
 	}{
-		"all follow":                               {replicas: []replica{primary, secondary("a"), secondary("b")}, fallback: true, limited: false, want: "a b"},
-		"a new one joins at once":                  {replicas: []replica{primary, secondary("a"), secondary("b", outside)}, fallback: true, limited: false, want: "a b"},
-		"one is stale":                             {replicas: []replica{primary, secondary("a", stale), secondary("b")}, fallback: true, limited: false, want: "b"},
-		"one is not ready":                         {replicas: []replica{primary, secondary("a", notReady), secondary("b")}, fallback: false, limited: false, want: "b"},
-		"one returns, 9 s":                         {replicas: []replica{primary, secondary("a", unfit(9*time.Second)), secondary("b")}, fallback: false, limited: false, want: "b"},
-		"one returns, 10 s":                        {replicas: []replica{primary, secondary("a", unfit(10*time.Second)), secondary("b")}, fallback: false, limited: false, want: "a b"},
-		"the primary serves while one returns":     {replicas: []replica{primary, secondary("a", unfit(time.Second))}, fallback: true, limited: false, want: "p"},
-		"nobody serves while one returns":          {replicas: []replica{primary, secondary("a", unfit(time.Second))}, fallback: false, limited: false, want: "a"},
-		"none is readable, fallback":               {replicas: []replica{primary, secondary("a", closed)}, fallback: true, limited: false, want: "p"},
-		"none is readable, no fallback":            {replicas: []replica{primary, secondary("a", closed)}, fallback: false, limited: false, want: ""},
-		"all stale, fallback":                      {replicas: []replica{primary, secondary("a", stale)}, fallback: true, limited: false, want: "p"},
-		"all stale, as in 0.1.0":                   {replicas: []replica{primary, secondary("a", stale)}, fallback: false, limited: false, want: "a"},
-		"all stale, with a limit":                  {replicas: []replica{primary, secondary("a", stale)}, fallback: false, limited: true, want: ""},
-		"no primary: who serves goes on":           {replicas: []replica{secondary("a", unknown), secondary("b", unknown, outside)}, fallback: true, limited: true, want: "a"},
-		"no primary, upgraded meanwhile":           {replicas: []replica{secondary("a", unknown, outside), secondary("b", unknown, outside)}, fallback: false, limited: false, want: "a b"},
-		"a promoted secondary serves no more":      {replicas: []replica{{Name: "p", Ready: true, Primary: true, Serves: true}, secondary("a")}, fallback: true, limited: false, want: "a"},
-		"the primary is not ready, copies are old": {replicas: []replica{{Name: "p", Primary: true}, secondary("a", stale)}, fallback: true, limited: false, want: "a"},
+		"all follow": {
+			replicas: []replica{primary, secondary("a"), secondary("b")},
+			fallback: true,
+			limited:  false,
+			want:     "a b",
+		},
+		"a new one joins at once": {
+			replicas: []replica{primary, secondary("a"), secondary("b", outside)},
+			fallback: true,
+			limited:  false,
+			want:     "a b",
+		},
+		"one is stale": {
+			replicas: []replica{primary, secondary("a", stale), secondary("b")},
+			fallback: true,
+			limited:  false,
+			want:     "b",
+		},
+		"one is not ready": {
+			replicas: []replica{primary, secondary("a", notReady), secondary("b")},
+			fallback: false,
+			limited:  false,
+			want:     "b",
+		},
+		"one returns, 9 s": {
+			replicas: []replica{primary, secondary("a", unfit(9*time.Second)), secondary("b")},
+			fallback: false,
+			limited:  false,
+			want:     "b",
+		},
+		"one returns, 10 s": {
+			replicas: []replica{primary, secondary("a", unfit(10*time.Second)), secondary("b")},
+			fallback: false,
+			limited:  false,
+			want:     "a b",
+		},
+		"the primary serves while one returns": {
+			replicas: []replica{primary, secondary("a", unfit(time.Second))},
+			fallback: true,
+			limited:  false,
+			want:     "p",
+		},
+		"nobody serves while one returns": {
+			replicas: []replica{primary, secondary("a", unfit(time.Second))},
+			fallback: false,
+			limited:  false,
+			want:     "a",
+		},
+		"none is readable, fallback": {
+			replicas: []replica{primary, secondary("a", closed)},
+			fallback: true,
+			limited:  false,
+			want:     "p",
+		},
+		"none is readable, no fallback": {
+			replicas: []replica{primary, secondary("a", closed)},
+			fallback: false,
+			limited:  false,
+			want:     "",
+		},
+		"all stale, fallback": {
+			replicas: []replica{primary, secondary("a", stale)},
+			fallback: true,
+			limited:  false,
+			want:     "p",
+		},
+		"all stale, as in 0.1.0": {
+			replicas: []replica{primary, secondary("a", stale)},
+			fallback: false,
+			limited:  false,
+			want:     "a",
+		},
+		"all stale, with a limit": {
+			replicas: []replica{primary, secondary("a", stale)},
+			fallback: false,
+			limited:  true,
+			want:     "",
+		},
+		"no primary: who serves goes on": {
+			replicas: []replica{secondary("a", unknown), secondary("b", unknown, outside)},
+			fallback: true,
+			limited:  true,
+			want:     "a",
+		},
+		"no primary, upgraded meanwhile": {
+			replicas: []replica{secondary("a", unknown, outside), secondary("b", unknown, outside)},
+			fallback: false,
+			limited:  false,
+			want:     "a b",
+		},
+		"a promoted secondary serves no more": {
+			replicas: []replica{{Name: "p", Ready: true, Primary: true, Serves: true}, secondary("a")},
+			fallback: true,
+			limited:  false,
+			want:     "a",
+		},
+		"the primary is not ready, copies are old": {
+			replicas: []replica{{Name: "p", Primary: true}, secondary("a", stale)},
+			fallback: true,
+			limited:  false,
+			want:     "a",
+		},
 	} {
 		got := choose(facts{Replicas: c.replicas, Fallback: c.fallback, Limited: c.limited, Now: now})
 		if text := strings.Join(slices.Sorted(maps.Keys(got)), " "); text != c.want {
@@ -77,20 +162,52 @@ func TestCopiesAreJudgedByThePrimary(t *testing.T) {
 		maxLag *int32
 		want   copyState
 	}{
-		"no primary":                {remote: nil, maxLag: nil, want: copiesUnknown},
-		"disconnected":              {remote: &ag.Remote{}, maxLag: nil, want: copiesStale},
-		"no databases":              {remote: &ag.Remote{Connected: true}, maxLag: ptr.To(int32(1)), want: copiesCurrent},
-		"follows":                   {remote: with(func(*ag.Database) {}), maxLag: nil, want: copiesCurrent},
-		"within the limit":          {remote: with(func(*ag.Database) {}), maxLag: ptr.To(int32(30)), want: copiesCurrent},
-		"beyond the limit":          {remote: with(func(d *ag.Database) { d.LagSeconds = 31 }), maxLag: ptr.To(int32(30)), want: copiesStale},
-		"lag unknown without limit": {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: nil, want: copiesCurrent},
-		"lag unknown with a limit":  {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: ptr.To(int32(30)), want: copiesStale},
-		"suspended":                 {remote: with(func(d *ag.Database) { d.Suspended = true }), maxLag: nil, want: copiesStale},
-		"not synchronizing":         {remote: with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }), maxLag: nil, want: copiesStale},
-		"a database is being seeded": {remote: with(func(d *ag.Database) {
-			d.Joined = false
-			d.Sync = ag.SyncUnknown
-		}), maxLag: nil, want: copiesCurrent},
+		"no primary":   {remote: nil, maxLag: nil, want: copiesUnknown},
+		"disconnected": {remote: &ag.Remote{}, maxLag: nil, want: copiesStale},
+		"no databases": {
+			remote: &ag.Remote{Connected: true},
+			maxLag: ptr.To(int32(1)),
+			want:   copiesCurrent,
+		},
+		"follows": {remote: with(func(*ag.Database) {}), maxLag: nil, want: copiesCurrent},
+		"within the limit": {
+			remote: with(func(*ag.Database) {}),
+			maxLag: ptr.To(int32(30)),
+			want:   copiesCurrent,
+		},
+		"beyond the limit": {
+			remote: with(func(d *ag.Database) { d.LagSeconds = 31 }),
+			maxLag: ptr.To(int32(30)),
+			want:   copiesStale,
+		},
+		"lag unknown without limit": {
+			remote: with(func(d *ag.Database) { d.LagUnknown = true }),
+			maxLag: nil,
+			want:   copiesCurrent,
+		},
+		"lag unknown with a limit": {
+			remote: with(func(d *ag.Database) { d.LagUnknown = true }),
+			maxLag: ptr.To(int32(30)),
+			want:   copiesStale,
+		},
+		"suspended": {
+			remote: with(func(d *ag.Database) { d.Suspended = true }),
+			maxLag: nil,
+			want:   copiesStale,
+		},
+		"not synchronizing": {
+			remote: with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }),
+			maxLag: nil,
+			want:   copiesStale,
+		},
+		"a database is being seeded": {
+			remote: with(func(d *ag.Database) {
+				d.Joined = false
+				d.Sync = ag.SyncUnknown
+			}),
+			maxLag: nil,
+			want:   copiesCurrent,
+		},
 	} {
 		if got := copiesOf(c.remote, c.maxLag); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)

@@ -13,12 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// LabelsSettle is how long the pods must have had the label serves-reads before a Service from an earlier release selects by
-// it. Kubernetes processes pods and Services separately, so a Service that changed first would briefly have no endpoints.
+// LabelsSettle is how long the pods must have had the label serves-reads before a Service from an earlier
+// release selects by it. Kubernetes processes pods and Services separately, so a Service that changed
+// first would briefly have no endpoints.
 const LabelsSettle = 5 * time.Second
 
-// known is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and treats the
-// other secondaries as unfit until that moment.
+// known is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and
+// treats the other secondaries as unfit until that moment.
 type known struct {
 	// unfit holds when each pod was last seen unable to serve reads. It is nil before the first pass.
 	unfit map[types.UID]time.Time
@@ -72,9 +73,14 @@ type Mark struct {
 	On      bool
 }
 
-// Lead returns the changes to the label serves-reads. Apply them in order: additions come first, so that the Service always has
-// an endpoint. Call Led once all are applied.
-func (m *Memory) Lead(group *v1alpha1.SQLServerAvailabilityGroup, pods map[string]*corev1.Pod, snap ag.Snapshot, now time.Time) []Mark {
+// Lead returns the changes to the label serves-reads. Apply them in order: additions come first, so that the Service
+// always has an endpoint. Call Led once all are applied.
+func (m *Memory) Lead(
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	pods map[string]*corev1.Pod,
+	snap ag.Snapshot,
+	now time.Time,
+) []Mark {
 	k := m.of(group.UID)
 	f := seen(group.Spec.ReadOnlyListener, pods, snap, k, now)
 	next := known{unfit: map[types.UID]time.Time{}, labeled: k.labeled}
@@ -116,7 +122,9 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 		}
 		role := pod.Labels[v1alpha1.LabelRole]
 		x := replica{
-			Name: r.Name, Ready: workload.Ready(pod), Primary: role == v1alpha1.RolePrimary,
+			Name:     r.Name,
+			Ready:    workload.Ready(pod),
+			Primary:  role == v1alpha1.RolePrimary,
 			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
 			Copies:   copiesOf(r.Remote, spec.MaxLagSeconds),
 			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",

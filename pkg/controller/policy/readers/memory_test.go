@@ -26,7 +26,13 @@ func newReadingGroup() *readingGroup {
 	g.group.UID = "g"
 	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary, v1alpha1.RoleSecondary} {
 		name := fmt.Sprintf("shop-%d", i)
-		p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name), Labels: map[string]string{v1alpha1.LabelRole: role}}}
+		p := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Name:   name,
+				UID:    types.UID(name),
+				Labels: map[string]string{v1alpha1.LabelRole: role},
+			},
+		}
 		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		r := ag.Replica{Name: name, Readable: true}
 		if role == v1alpha1.RoleSecondary {

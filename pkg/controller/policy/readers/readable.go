@@ -31,8 +31,8 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 	return marks
 }
 
-// awaitsUpgrade reports whether the replica has a newer major version than the primary. It cannot open its databases until a
-// primary has upgraded them. While its version is unknown, a replica without the label stays without.
+// awaitsUpgrade reports whether the replica has a newer major version than the primary. It cannot open its databases
+// until a primary has upgraded them. While its version is unknown, a replica without the label stays without.
 func awaitsUpgrade(snap ag.Snapshot, r *ag.Replica, labelled bool) bool {
 	return slices.ContainsFunc(snap.Primaries(), func(name string) bool {
 		p := snap.Find(name)

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// RemountAfter is how long a node may take to grow the file system of a mounted volume. After that, the operator assumes that
-// the CSI driver grows it only at mount time. Kubelets check their volumes about once a minute.
+// RemountAfter is how long a node may take to grow the file system of a mounted volume. After that, the operator
+// assumes that the CSI driver grows it only at mount time. Kubelets check their volumes about once a minute.
 const RemountAfter = 3 * time.Minute
 
 // GrowthText describes what the expansion of a PVC is waiting for. The PVC's capacity must be below its request.
@@ -41,7 +41,10 @@ func ResizeError(claim *corev1.PersistentVolumeClaim) string {
 	return ""
 }
 
-func claimCondition(claim *corev1.PersistentVolumeClaim, t corev1.PersistentVolumeClaimConditionType) *corev1.PersistentVolumeClaimCondition {
+func claimCondition(
+	claim *corev1.PersistentVolumeClaim,
+	t corev1.PersistentVolumeClaimConditionType,
+) *corev1.PersistentVolumeClaimCondition {
 	for i := range claim.Status.Conditions {
 		if c := &claim.Status.Conditions[i]; c.Type == t && c.Status == corev1.ConditionTrue {
 			return c
@@ -51,9 +54,13 @@ func claimCondition(claim *corev1.PersistentVolumeClaim, t corev1.PersistentVolu
 }
 
 // NeedsRemount reports whether a pod must be replaced so that its file system grows: the volume was expanded at least
-// RemountAfter ago, and the file system was not. A pod is replaced once for each size. While RemountAfter is still running,
-// again is the remaining time.
-func NeedsRemount(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, now time.Time) (remount bool, again time.Duration) {
+// RemountAfter ago, and the file system was not. A pod is replaced once for each size. While RemountAfter is still
+// running, again is the remaining time.
+func NeedsRemount(
+	claim *corev1.PersistentVolumeClaim,
+	pod *corev1.Pod,
+	now time.Time,
+) (remount bool, again time.Duration) {
 	if claim == nil || pod == nil {
 		return false, 0
 	}

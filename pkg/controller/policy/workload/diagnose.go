@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Diagnose returns why a pod does not start, with a remedy, or nil if it finds no fault. It quotes the messages of the kubelet
-// and the scheduler.
+// Diagnose returns why a pod does not start, with a remedy, or nil if it finds no fault. It quotes the messages of the
+// kubelet and the scheduler.
 func Diagnose(pod *corev1.Pod) *Trouble {
 	if p := diagnoseScheduling(pod); p != nil {
 		return p
@@ -46,9 +46,13 @@ func volumePending(pod *corev1.Pod) *Trouble {
 		claims = []string{v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(pod.Name)}
 		which = "PVC " + claims[0]
 	}
-	return &Trouble{Reason: v1alpha1.ReasonVolumePending, Message: fmt.Sprintf(
-		"%s has no volume yet. If it stays so, check that its StorageClass exists, or that the cluster has a default one: %s",
-		which, advice.InspectPVCs(pod.Namespace, strings.Join(claims, " ")))}
+	return &Trouble{
+		Reason: v1alpha1.ReasonVolumePending,
+		Message: fmt.Sprintf(
+			"%s has no volume yet. If it stays so, check that its StorageClass exists, or that the cluster has a "+
+				"default one: %s",
+			which, advice.InspectPVCs(pod.Namespace, strings.Join(claims, " "))),
+	}
 }
 
 func diagnoseScheduling(pod *corev1.Pod) *Trouble {
@@ -56,17 +60,24 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 		return nil
 	}
 	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse && c.Reason == corev1.PodReasonUnschedulable {
+		if c.Type == corev1.PodScheduled &&
+			c.Status == corev1.ConditionFalse &&
+			c.Reason == corev1.PodReasonUnschedulable {
 			if withoutVolume(c.Message) {
 				return volumePending(pod)
 			}
 			remedy := "Add nodes, or change resources, nodeSelector, tolerations or affinity"
 			if node := PinnedTo(pod); node != "" {
-				remedy = fmt.Sprintf("It must run on node %s, where its previous pod may still be running. Make that node schedulable; "+
-					"if the previous pod has certainly stopped, delete this one, and it can run on any node: %s", node, advice.On(pod.Namespace, "pod", pod.Name).Delete())
+				remedy = fmt.Sprintf("It must run on node %s, where its previous pod may still be running. "+
+					"Make that node schedulable; "+
+					"if the previous pod has certainly stopped, delete this one, and it can run on any node: %s",
+					node, advice.On(pod.Namespace, "pod", pod.Name).Delete())
 			}
-			return &Trouble{Reason: v1alpha1.ReasonUnschedulable, Message: fmt.Sprintf(
-				"no node fits: %s. %s", strings.TrimSuffix(c.Message, "."), remedy)}
+			return &Trouble{
+				Reason: v1alpha1.ReasonUnschedulable,
+				Message: fmt.Sprintf(
+					"no node fits: %s. %s", strings.TrimSuffix(c.Message, "."), remedy),
+			}
 		}
 	}
 	return nil
@@ -106,8 +117,11 @@ func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Tr
 		field = "the operator's image (flag --operator-image of the controller)"
 	}
 	switch w.Reason {
-	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable", "ImageInspectError":
-		return problem(v1alpha1.ReasonImagePullFailed, "image %s cannot be pulled: %s. Check %s, and that spec.imagePullSecrets names a Secret in namespace %s with access to it",
+	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable",
+		"ImageInspectError":
+		return problem(v1alpha1.ReasonImagePullFailed,
+			"image %s cannot be pulled: %s. Check %s, and that spec.imagePullSecrets names a Secret in namespace %s "+
+				"with access to it",
 			image(pod, c.Name), strings.TrimSuffix(orReason(w), "."), field, pod.Namespace)
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 		return problem(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s", orReason(w))
@@ -116,7 +130,8 @@ func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Tr
 		if last == nil {
 			return problem(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s", orReason(w))
 		}
-		return problem(v1alpha1.ReasonServerDoesNotStart, "the container has exited %d times, the last time with %s: %s",
+		return problem(v1alpha1.ReasonServerDoesNotStart,
+			"the container has exited %d times, the last time with %s: %s",
 			c.RestartCount, exitText(last), lastWords(last.Message))
 	}
 	return nil

@@ -16,7 +16,13 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 			p.Spec.NodeName = "n"
 			p.Spec.Containers = []corev1.Container{{Name: "mssql", Image: "example.com/mssql:nope"}}
 			p.Spec.InitContainers = []corev1.Container{{Name: "controller", Image: "example.com/operator:nope"}}
-			c := corev1.ContainerStatus{Name: container, RestartCount: 4, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}}
+			c := corev1.ContainerStatus{
+				Name:         container,
+				RestartCount: 4,
+				State: corev1.ContainerState{
+					Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message},
+				},
+			}
 			if container == "mssql" {
 				p.Status.ContainerStatuses = []corev1.ContainerStatus{c}
 			} else {
@@ -26,7 +32,11 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 	}
 	lastEnd := func(text string, exit int32, reason string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) {
-			p.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: exit, Reason: reason, Message: text}
+			p.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+				ExitCode: exit,
+				Reason:   reason,
+				Message:  text,
+			}
 		}
 	}
 	for name, c := range map[string]struct {
@@ -36,27 +46,87 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 	}{
 		"all is well":          {pod: testPod("a", "n", running), reason: "", words: nil},
 		"waits for its volume": {pod: testPod("a", ""), reason: "", words: nil},
-		"no node": {pod: testPod("a", "", func(p *corev1.Pod) {
-			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/2 nodes are available: 2 Insufficient memory."}}
-		}), reason: v1alpha1.ReasonUnschedulable, words: []string{"Insufficient memory", "resources"}},
-		"no volume": {pod: testPod("a", "", func(p *corev1.Pod) {
-			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable",
-				Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling."}}
-		}), reason: v1alpha1.ReasonVolumePending, words: []string{"PVC data-shop-0 has no volume yet. ", "kubectl get storageclass"}},
-		"one of several volumes is missing": {pod: testPod("a", "", func(p *corev1.Pod) {
-			for _, name := range []string{"data-shop-0", "log-shop-0"} {
-				p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}}})
-			}
-			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable",
-				Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims."}}
-		}), reason: v1alpha1.ReasonVolumePending, words: []string{"one of its PVCs has no volume yet. ", "kubectl describe pvc data-shop-0 log-shop-0 -n "}},
-		"image missing":            {pod: testPod("a", "n", waitingFor("mssql", "ImagePullBackOff", "not found")), reason: v1alpha1.ReasonImagePullFailed, words: []string{"example.com/mssql:nope", "not found. Check spec.image, ", "spec.imagePullSecrets names a Secret in namespace "}},
-		"operator's image missing": {pod: testPod("a", "n", waitingFor("controller", "ErrImagePull", "not found")), reason: v1alpha1.ReasonImagePullFailed, words: []string{"example.com/operator:nope", "--operator-image"}},
-		"configuration":            {pod: testPod("a", "n", waitingFor("mssql", "CreateContainerConfigError", `secret "x" not found`)), reason: v1alpha1.ReasonContainerConfigError, words: []string{`secret "x" not found`}},
-		"server ends": {pod: testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("line 1\nsqlservr: This program requires a machine with at least 2000 megabytes of memory.\n", 1, "Error")),
-			reason: v1alpha1.ReasonServerDoesNotStart, words: []string{"at least 2000 megabytes", "4 times", "exit code 1"}},
-		"killed for memory": {pod: testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("", 137, "OOMKilled")),
-			reason: v1alpha1.ReasonServerDoesNotStart, words: []string{"resources.limits.memory"}},
+		"no node": {
+			pod: testPod("a", "", func(p *corev1.Pod) {
+				p.Status.Conditions = []corev1.PodCondition{{
+					Type:    corev1.PodScheduled,
+					Status:  corev1.ConditionFalse,
+					Reason:  "Unschedulable",
+					Message: "0/2 nodes are available: 2 Insufficient memory.",
+				}}
+			}),
+			reason: v1alpha1.ReasonUnschedulable,
+			words:  []string{"Insufficient memory", "resources"},
+		},
+		"no volume": {
+			pod: testPod("a", "", func(p *corev1.Pod) {
+				p.Status.Conditions = []corev1.PodCondition{{
+					Type:   corev1.PodScheduled,
+					Status: corev1.ConditionFalse,
+					Reason: "Unschedulable",
+					Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. preemption: " +
+						"0/2 nodes are available: 2 Preemption is not helpful for scheduling.",
+				}}
+			}),
+			reason: v1alpha1.ReasonVolumePending,
+			words:  []string{"PVC data-shop-0 has no volume yet. ", "kubectl get storageclass"},
+		},
+		"one of several volumes is missing": {
+			pod: testPod("a", "", func(p *corev1.Pod) {
+				for _, name := range []string{"data-shop-0", "log-shop-0"} {
+					p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{
+						VolumeSource: corev1.VolumeSource{
+							PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name},
+						},
+					})
+				}
+				p.Status.Conditions = []corev1.PodCondition{{
+					Type:    corev1.PodScheduled,
+					Status:  corev1.ConditionFalse,
+					Reason:  "Unschedulable",
+					Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims.",
+				}}
+			}),
+			reason: v1alpha1.ReasonVolumePending,
+			words:  []string{"one of its PVCs has no volume yet. ", "kubectl describe pvc data-shop-0 log-shop-0 -n "},
+		},
+		"image missing": {
+			pod:    testPod("a", "n", waitingFor("mssql", "ImagePullBackOff", "not found")),
+			reason: v1alpha1.ReasonImagePullFailed,
+			words: []string{
+				"example.com/mssql:nope",
+				"not found. Check spec.image, ",
+				"spec.imagePullSecrets names a Secret in namespace ",
+			},
+		},
+		"operator's image missing": {
+			pod:    testPod("a", "n", waitingFor("controller", "ErrImagePull", "not found")),
+			reason: v1alpha1.ReasonImagePullFailed,
+			words:  []string{"example.com/operator:nope", "--operator-image"},
+		},
+		"configuration": {
+			pod:    testPod("a", "n", waitingFor("mssql", "CreateContainerConfigError", `secret "x" not found`)),
+			reason: v1alpha1.ReasonContainerConfigError,
+			words:  []string{`secret "x" not found`},
+		},
+		"server ends": {
+			pod: testPod(
+				"a",
+				"n",
+				waitingFor("mssql", "CrashLoopBackOff", "back-off"),
+				lastEnd("line 1\nsqlservr: This program requires a machine with at least 2000 megabytes of memory.\n",
+					1, "Error"),
+			),
+			reason: v1alpha1.ReasonServerDoesNotStart,
+			words:  []string{"at least 2000 megabytes", "4 times", "exit code 1"},
+		},
+		"killed for memory": {
+			pod: testPod(
+				"a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("", 137, "OOMKilled"),
+			),
+			reason: v1alpha1.ReasonServerDoesNotStart,
+			words:  []string{"resources.limits.memory"},
+		},
 	} {
 		p := Diagnose(c.pod)
 		if c.reason == "" {
@@ -85,26 +155,52 @@ func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 		cut     = `onent":"instance-manager","pid":12}` + "\n"
 		started = `{"time":"2026-04-05T06:07:08.1Z","level":"INFO","msg":"Server started","component":"instance-manager","pid":12}` + "\n"
 		ended   = `{"time":"2026-04-05T06:07:09.1Z","level":"ERROR","msg":"Server ended by itself","component":"instance-manager"}` + "\n"
-		memory  = "sqlservr: This program requires a machine with at least 2000 megabytes of memory. This one has 512.\n"
+		memory  = "sqlservr: This program requires a machine with at least 2000 megabytes of memory. " +
+			"This one has 512.\n"
 	)
 	for name, c := range map[string]struct {
 		log         string
 		want, never []string
 	}{
-		"too little memory": {log: cut + started + memory + strings.Repeat(ended, 5) + "error: sqlservr exited with code 1",
-			want: []string{"This one has 512.", "resources.limits.memory"}, never: []string{"instance-manager", "Server ended", "error:"}},
-		"an unknown reason": {log: started + "first\nsecond\n" + ended + "error: sqlservr exited with code 1", want: []string{"exit code 1: first | second"}, never: []string{"{", "exited with"}},
-		"the node lacks something": {log: started + "Fatal error 11\n" + ended + "error: sqlservr exited with code 1: the node has no AVX: use another one",
-			want: []string{"Fatal error 11. the node has no AVX: use another one"}, never: []string{"{", "exited with"}},
-		"killed by the manager": {log: started + "Recovery is complete.\n" + ended + "error: sqlservr was killed: it did not stop within 1m", want: []string{"sqlservr was killed: it did not stop within 1m"}, never: []string{"Recovery"}},
-		"never started":         {log: started + "error: lock /data: it is in use", want: []string{"lock /data: it is in use"}, never: []string{"{"}},
-		"only the manager":      {log: started + ended, want: []string{"see the log of the pod"}, never: []string{"{"}},
+		"too little memory": {
+			log:   cut + started + memory + strings.Repeat(ended, 5) + "error: sqlservr exited with code 1",
+			want:  []string{"This one has 512.", "resources.limits.memory"},
+			never: []string{"instance-manager", "Server ended", "error:"},
+		},
+		"an unknown reason": {
+			log:   started + "first\nsecond\n" + ended + "error: sqlservr exited with code 1",
+			want:  []string{"exit code 1: first | second"},
+			never: []string{"{", "exited with"},
+		},
+		"the node lacks something": {
+			log: started + "Fatal error 11\n" + ended +
+				"error: sqlservr exited with code 1: the node has no AVX: use another one",
+			want:  []string{"Fatal error 11. the node has no AVX: use another one"},
+			never: []string{"{", "exited with"},
+		},
+		"killed by the manager": {
+			log: started + "Recovery is complete.\n" + ended +
+				"error: sqlservr was killed: it did not stop within 1m",
+			want:  []string{"sqlservr was killed: it did not stop within 1m"},
+			never: []string{"Recovery"},
+		},
+		"never started": {
+			log:   started + "error: lock /data: it is in use",
+			want:  []string{"lock /data: it is in use"},
+			never: []string{"{"},
+		},
+		"only the manager": {log: started + ended, want: []string{"see the log of the pod"}, never: []string{"{"}},
 	} {
 		pod := testPod("a", "n", func(p *corev1.Pod) {
 			p.Status.ContainerStatuses = []corev1.ContainerStatus{{
-				Name: "mssql", RestartCount: 4,
-				State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
-				LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: c.log}},
+				Name:         "mssql",
+				RestartCount: 4,
+				State: corev1.ContainerState{
+					Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"},
+				},
+				LastTerminationState: corev1.ContainerState{
+					Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: c.log},
+				},
 			}}
 		})
 		p := Diagnose(pod)

@@ -14,14 +14,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
-// reasonStatusUnknown is the reason that the kubelet reports for a container whose state it does not know. It does not prove
-// that the container has stopped (safety rule R8).
+// reasonStatusUnknown is the reason that the kubelet reports for a container whose state it does not know. It does not
+// prove that the container has stopped (safety rule R8).
 const reasonStatusUnknown = "ContainerStatusUnknown"
 
 // reasonCollected is the reason of the condition DisruptionTarget that the garbage collector of pods sets.
 const reasonCollected = "DeletionByPodGC"
 
-// LastPod identifies the latest pod that used a data volume. It is stored in the PVC's annotation v1alpha1.AnnotationLastPod.
+// LastPod identifies the latest pod that used a data volume. It is stored in the PVC's annotation
+// v1alpha1.AnnotationLastPod.
 // Without the annotation the volume counts as unused, so a person who removes it asserts that no pod uses the volume.
 type LastPod struct {
 	UID    types.UID `json:"uid,omitempty" keep:"id"`
@@ -52,7 +53,8 @@ func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 	}
 	var l LastPod
 	if err := json.Unmarshal([]byte(text), &l); err != nil {
-		return LastPod{}, fmt.Errorf("PVC %s: annotation %s is unreadable: %w", claim.Name, v1alpha1.AnnotationLastPod, err)
+		return LastPod{}, fmt.Errorf("PVC %s: annotation %s is unreadable: %w",
+			claim.Name, v1alpha1.AnnotationLastPod, err)
 	}
 	return l, nil
 }
@@ -72,14 +74,14 @@ type End int
 
 const (
 	endOpen End = iota
-	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It also
-	// reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
+	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It
+	// also reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
 	endUnlessStarted
 	endCertain
 )
 
-// howEnded returns what a pod's status proves. It requires a final phase, because until then a terminated container may be
-// restarted. A pod that was never scheduled has certainly stopped once it is deleted.
+// howEnded returns what a pod's status proves. It requires a final phase, because until then a terminated container may
+// be restarted. A pod that was never scheduled has certainly stopped once it is deleted.
 func howEnded(pod *corev1.Pod) End {
 	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	switch {
@@ -100,8 +102,8 @@ func howEnded(pod *corev1.Pod) End {
 	return end
 }
 
-// collected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does not come
-// from the kubelet, and proves nothing.
+// collected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does
+// not come from the kubelet, and proves nothing.
 func collected(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Reason == reasonCollected
@@ -111,7 +113,10 @@ func collected(pod *corev1.Pod) bool {
 // everStarted reports whether a container of the pod has ever run.
 func everStarted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.State.Running != nil || c.RestartCount > 0 || c.ContainerID != "" || c.LastTerminationState.Terminated != nil ||
+		return c.State.Running != nil ||
+			c.RestartCount > 0 ||
+			c.ContainerID != "" ||
+			c.LastTerminationState.Terminated != nil ||
 			(c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown)
 	})
 }
@@ -144,8 +149,9 @@ func ViewNode(n *corev1.Node) NodeView {
 	return v
 }
 
-// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded one. Either can prove
-// that the recorded pod has stopped, now or once it is recorded, so the caller must not trust a cached copy of such a node.
+// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded
+// one. Either can prove that the recorded pod has stopped, now or once it is recorded, so the caller must
+// not trust a cached copy of such a node.
 func (n NodeView) CouldProve(f PodFacts) bool {
 	recorded := f.Last.BootID
 	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {

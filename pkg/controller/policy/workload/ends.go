@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Ends remembers, for deleted pods, what their last status proves. That status proves a stop only if the kubelet terminated the
-// pod, not if the pod was force-deleted. It is safe for concurrent use.
+// Ends remembers, for deleted pods, what their last status proves. That status proves a stop only if the kubelet
+// terminated the pod, not if the pod was force-deleted. It is safe for concurrent use.
 type Ends struct {
 	mu    sync.Mutex
 	seen  map[types.UID]End

@@ -6,15 +6,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// remedies maps the startup errors of SQL Server to advice. Faults of the node are reported by the instance manager, which can
-// inspect it.
+// remedies maps the startup errors of SQL Server to advice. Faults of the node are reported by the instance manager,
+// which can inspect it.
 var remedies = []struct{ text, remedy string }{
 	{text: "This program requires a machine with at least", remedy: "Raise resources.limits.memory to at least 2Gi"},
-	{text: "evaluation period has expired", remedy: "Use a licensed edition, or a newer image if this one is a preview"},
+	{
+		text:   "evaluation period has expired",
+		remedy: "Use a licensed edition, or a newer image if this one is a preview",
+	},
 }
 
-// lastWords returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output takes
-// precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
+// lastWords returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output
+// takes precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
 func lastWords(message string) string {
 	server, manager := speakers(message)
 	end, cause, _ := strings.Cut(manager, ": ")

@@ -24,13 +24,23 @@ func TestOnlyAPodThatWaitsForTheSecretCannotMount(t *testing.T) {
 		"it was created to start without it": {sandbox: corev1.ConditionFalse, optional: true},
 	} {
 		pod := &corev1.Pod{}
-		pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "sa", Optional: &c.optional}}}}
+		pod.Spec.Volumes = []corev1.Volume{{
+			VolumeSource: corev1.VolumeSource{
+				Secret: &corev1.SecretVolumeSource{SecretName: "sa", Optional: &c.optional},
+			},
+		}}
 		pod.Status.Conditions = []corev1.PodCondition{
 			{Type: corev1.PodReadyToStartContainers, Status: c.sandbox},
-			{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now.Add(-c.unready))},
+			{
+				Type:               corev1.PodReady,
+				Status:             corev1.ConditionFalse,
+				LastTransitionTime: metav1.NewTime(now.Add(-c.unready)),
+			},
 		}
 		if c.runs {
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+				State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+			}}
 		}
 		if got := CannotMount(pod, "sa", now); got != c.want {
 			t.Errorf("%s: %t", name, got)

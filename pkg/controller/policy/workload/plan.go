@@ -42,9 +42,9 @@ type PodPlan struct {
 	Trouble *Trouble
 }
 
-// PlanPod decides what to do for one replica. It creates a pod for a volume only once the previous pod is proven to have
-// stopped (safety rule R8). Without that proof, if the previous pod's node is ready, the new pod is pinned to that node, where
-// the instance manager's lock on the data volume prevents two servers from running.
+// PlanPod decides what to do for one replica. It creates a pod for a volume only once the previous pod is proven to
+// have stopped (safety rule R8). Without that proof, if the previous pod's node is ready, the new pod is pinned to that
+// node, where the instance manager's lock on the data volume prevents two servers from running.
 func PlanPod(f PodFacts) PodPlan {
 	if f.Pod != nil {
 		return planPresent(f)
@@ -55,7 +55,8 @@ func PlanPod(f PodFacts) PodPlan {
 	if f.Claim == nil || f.Claim.DeletionTimestamp != nil {
 		message := "the PVC of the data volume does not exist yet"
 		if f.Claim != nil {
-			message = fmt.Sprintf("PVC %s is being deleted; when it is gone, the replica starts with an empty volume", f.Claim.Name)
+			message = fmt.Sprintf("PVC %s is being deleted; when it is gone, the replica starts with an empty volume",
+				f.Claim.Name)
 		}
 		return PodPlan{Trouble: &Trouble{Reason: v1alpha1.ReasonVolumePending, Message: message}}
 	}
@@ -70,7 +71,8 @@ func PlanPod(f PodFacts) PodPlan {
 	case f.Hold:
 	case proof != "":
 		plan.Create = true
-	case f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node): // else the detach is awaited
+	// else the detach is awaited
+	case f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node):
 		plan.Create = true
 		plan.Node = f.Last.Node
 	default:
@@ -81,16 +83,19 @@ func PlanPod(f PodFacts) PodPlan {
 
 func endNotProven(f PodFacts) string {
 	if f.Node.Ready {
-		return "the previous pod is gone, but node " + f.Last.Node + " may still have its volumes mounted. If this lasts, restart the node"
+		return "the previous pod is gone, but node " + f.Last.Node +
+			" may still have its volumes mounted. If this lasts, restart the node"
 	}
 	state := "is not Ready"
 	if !f.Node.Exists {
 		state = "no longer exists"
 	}
-	return fmt.Sprintf("the previous pod is gone, but node %s, which %s, never reported that SQL Server stopped; it may still be using the volume. "+
+	return fmt.Sprintf("the previous pod is gone, but node %s, which %s, never reported that SQL Server stopped; "+
+		"it may still be using the volume. "+
 		"The operator creates a new pod when the node is Ready again, has restarted, or has the taint %s. "+
 		"If the machine is certainly powered off, confirm it: %s",
-		f.Last.Node, state, corev1.TaintNodeOutOfService, advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
+		f.Last.Node, state, corev1.TaintNodeOutOfService,
+		advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 }
 
 func planPresent(f PodFacts) PodPlan {
@@ -104,8 +109,8 @@ func planPresent(f PodFacts) PodPlan {
 		next.Node = pod.Spec.NodeName
 		next.BootID = ""
 	}
-	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a later
-	// reboot proves that it has stopped.
+	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a
+	// later reboot proves that it has stopped.
 	if next.Node != "" && f.Node.BootID != "" && Runs(pod) {
 		next.BootID = f.Node.BootID
 	}
@@ -123,15 +128,24 @@ func planPresent(f PodFacts) PodPlan {
 	return plan
 }
 
-// CannotStop returns the fault of a pod that outlasts its grace period because its node does not respond, which blocks its
-// replacement. It returns nil if the node responds or a person has marked it out of service.
+// CannotStop returns the fault of a pod that outlasts its grace period because its node does not respond, which blocks
+// its replacement. It returns nil if the node responds or a person has marked it out of service.
 func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
-	if pod.DeletionTimestamp == nil || now.Before(pod.DeletionTimestamp.Time) || !node.Exists || node.Ready || node.OutOfService {
+	if pod.DeletionTimestamp == nil ||
+		now.Before(pod.DeletionTimestamp.Time) ||
+		!node.Exists ||
+		node.Ready ||
+		node.OutOfService {
 		return nil
 	}
-	return &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: fmt.Sprintf(
-		"the previous pod cannot stop, because its node %s does not respond. The operator creates a new pod when the node is Ready again. "+
-			"If the machine is certainly powered off, confirm it: %s", pod.Spec.NodeName, advice.TaintOutOfService(pod.Spec.NodeName))}
+	return &Trouble{
+		Reason: v1alpha1.ReasonEndNotProven,
+		Message: fmt.Sprintf(
+			"the previous pod cannot stop, because its node %s does not respond. "+
+				"The operator creates a new pod when the node is Ready again. "+
+				"If the machine is certainly powered off, confirm it: %s",
+			pod.Spec.NodeName, advice.TaintOutOfService(pod.Spec.NodeName)),
+	}
 }
 
 // Ready reports whether the pod is ready and is not being deleted.
@@ -157,11 +171,13 @@ func Runs(pod *corev1.Pod) bool {
 	return false
 }
 
-// Gate is the scheduling gate that holds a new pod until its PVC records it. Without the gate, that write could conflict with
-// the scheduler's binding of the PVC. The scheduler would then retry with a node that it chose before the group's other pods
-// were placed.
+// Gate is the scheduling gate that holds a new pod until its PVC records it. Without the gate, that write could
+// conflict with the scheduler's binding of the PVC. The scheduler would then retry with a node that it chose before the
+// group's other pods were placed.
 const Gate = v1alpha1.Group + "/recorded"
 
 func gated(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == Gate })
+	return slices.ContainsFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
+		return g.Name == Gate
+	})
 }

@@ -14,7 +14,10 @@ import (
 )
 
 func testPod(uid, node string, change ...func(*corev1.Pod)) *corev1.Pod {
-	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "shop-0", UID: types.UID(uid)}, Spec: corev1.PodSpec{NodeName: node}}
+	p := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: "shop-0", UID: types.UID(uid)},
+		Spec:       corev1.PodSpec{NodeName: node},
+	}
 	for _, c := range change {
 		c(p)
 	}
@@ -25,13 +28,20 @@ func deleting(p *corev1.Pod) { now := metav1.Now(); p.DeletionTimestamp = &now }
 
 func running(p *corev1.Pod) {
 	p.Status.Phase = corev1.PodRunning
-	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mssql", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name:  "mssql",
+		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}}
 }
 
 func terminated(reason string) func(*corev1.Pod) {
 	return func(p *corev1.Pod) {
-		p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mssql", State: corev1.ContainerState{
-			Terminated: &corev1.ContainerStateTerminated{Reason: reason}}}}
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+			Name: "mssql",
+			State: corev1.ContainerState{
+				Terminated: &corev1.ContainerStateTerminated{Reason: reason},
+			},
+		}}
 	}
 }
 
@@ -40,17 +50,27 @@ func inPhase(phase corev1.PodPhase) func(*corev1.Pod) {
 }
 
 func imageMissing(p *corev1.Pod) {
-	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mssql", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name:  "mssql",
+		State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}},
+	}}
 }
 
 func waiting(p *corev1.Pod) {
-	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mssql", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}}}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name:  "mssql",
+		State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
+	}}
 }
 
 // byGC is what the garbage collector of pods writes when their node is gone.
 func byGC(p *corev1.Pod) {
 	p.Status.Phase = corev1.PodFailed
-	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: reasonCollected}}
+	p.Status.Conditions = []corev1.PodCondition{{
+		Type:   corev1.DisruptionTarget,
+		Status: corev1.ConditionTrue,
+		Reason: reasonCollected,
+	}}
 }
 
 func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
@@ -60,22 +80,52 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		pod  *corev1.Pod
 		want End
 	}{
-		"never given to a node":                              {pod: testPod("a", ""), want: endCertain},
-		"given to a node that reported nothing":              {pod: testPod("a", "n", deleting), want: endOpen},
-		"running":                                            {pod: testPod("a", "n", running), want: endOpen},
-		"running and told to stop":                           {pod: testPod("a", "n", running, deleting), want: endOpen},
-		"terminated and told to stop, and may start again":   {pod: testPod("a", "n", terminated("Error"), deleting), want: endOpen},
-		"terminated and told to stop":                        {pod: testPod("a", "n", terminated("Completed"), deleting, inPhase(corev1.PodSucceeded)), want: endCertain},
-		"terminated, and about to be started again":          {pod: testPod("a", "n", terminated("Error")), want: endOpen},
-		"terminated, status unknown":                         {pod: testPod("a", "n", terminated(reasonStatusUnknown), deleting), want: endOpen},
-		"ended, and a container is not known":                {pod: testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed), want: endUnlessStarted},
-		"evicted":                                            {pod: testPod("a", "n", terminated("Error"), failed), want: endCertain},
-		"failed, but a container is said to run":             {pod: testPod("a", "n", running, failed), want: endOpen},
-		"between two starts and told to stop":                {pod: testPod("a", "n", waiting, deleting), want: endOpen},
-		"between two starts, phase final":                    {pod: testPod("a", "n", waiting, deleting, failed), want: endCertain},
-		"rejected by its node before anything began":         {pod: testPod("a", "n", failed), want: endCertain},
-		"its node is gone, and it was between two starts":    {pod: testPod("a", "n", waiting, byGC), want: endOpen},
-		"its node is gone, and its last container had ended": {pod: testPod("a", "n", terminated("Error"), byGC), want: endOpen},
+		"never given to a node":                 {pod: testPod("a", ""), want: endCertain},
+		"given to a node that reported nothing": {pod: testPod("a", "n", deleting), want: endOpen},
+		"running":                               {pod: testPod("a", "n", running), want: endOpen},
+		"running and told to stop": {
+			pod:  testPod("a", "n", running, deleting),
+			want: endOpen,
+		},
+		"terminated and told to stop, and may start again": {
+			pod:  testPod("a", "n", terminated("Error"), deleting),
+			want: endOpen,
+		},
+		"terminated and told to stop": {
+			pod:  testPod("a", "n", terminated("Completed"), deleting, inPhase(corev1.PodSucceeded)),
+			want: endCertain,
+		},
+		"terminated, and about to be started again": {
+			pod:  testPod("a", "n", terminated("Error")),
+			want: endOpen,
+		},
+		"terminated, status unknown": {
+			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting),
+			want: endOpen,
+		},
+		"ended, and a container is not known": {
+			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed),
+			want: endUnlessStarted,
+		},
+		"evicted": {
+			pod:  testPod("a", "n", terminated("Error"), failed),
+			want: endCertain,
+		},
+		"failed, but a container is said to run": {pod: testPod("a", "n", running, failed), want: endOpen},
+		"between two starts and told to stop": {
+			pod:  testPod("a", "n", waiting, deleting),
+			want: endOpen,
+		},
+		"between two starts, phase final": {
+			pod:  testPod("a", "n", waiting, deleting, failed),
+			want: endCertain,
+		},
+		"rejected by its node before anything began":      {pod: testPod("a", "n", failed), want: endCertain},
+		"its node is gone, and it was between two starts": {pod: testPod("a", "n", waiting, byGC), want: endOpen},
+		"its node is gone, and its last container had ended": {
+			pod:  testPod("a", "n", terminated("Error"), byGC),
+			want: endOpen,
+		},
 	} {
 		if got := howEnded(c.pod); got != c.want {
 			t.Errorf("%s: %v", name, got)
@@ -101,22 +151,73 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 		reason string
 		ended  string
 	}{
-		"no claim":                             {facts: PodFacts{}, reason: v1alpha1.ReasonVolumePending},
-		"the claim is being deleted":           {facts: PodFacts{Claim: gone}, reason: v1alpha1.ReasonVolumePending},
-		"a new volume":                         {facts: PodFacts{Claim: claim}, create: true},
-		"the end was recorded":                 {facts: PodFacts{Claim: claim, Last: LastPod{UID: "a", Node: "n", Ended: "seen"}, Node: silent}, create: true},
-		"never given to a node":                {facts: PodFacts{Claim: claim, Last: LastPod{UID: "a"}}, create: true, ended: "it was never given to a node"},
-		"removed gracefully":                   {facts: PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain}, create: true, ended: "its node reported the end of its containers"},
-		"its image could not be pulled":        {facts: PodFacts{Claim: claim, Last: LastPod{UID: "a", Node: "n", Unstarted: true}, Node: silent, End: endUnlessStarted}, create: true, ended: "its node reported the end of its containers"},
-		"a container was lost":                 {facts: PodFacts{Claim: claim, Last: last, Node: silent, End: endUnlessStarted}, reason: v1alpha1.ReasonEndNotProven},
-		"deleted by force, node alive":         {facts: PodFacts{Claim: claim, Last: last, Node: ready}, create: true, node: "n"},
-		"deleted by force, node silent":        {facts: PodFacts{Claim: claim, Last: last, Node: silent}, reason: v1alpha1.ReasonEndNotProven},
-		"deleted by force, node object gone":   {facts: PodFacts{Claim: claim, Last: last}, reason: v1alpha1.ReasonEndNotProven},
-		"the node has restarted":               {facts: PodFacts{Claim: claim, Last: last, Node: rebooted}, create: true, ended: "its node has restarted since"},
-		"the node is out of service":           {facts: PodFacts{Claim: claim, Last: last, Node: outOfService}, create: true, ended: "its node is marked out of service"},
-		"input not usable":                     {facts: PodFacts{Claim: claim, Hold: true}},
-		"input not usable, end still recorded": {facts: PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain, Hold: true}, ended: "its node reported the end of its containers"},
-		"boot id never seen, node has another": {facts: PodFacts{Claim: claim, Last: LastPod{UID: "a", Node: "n"}, Node: NodeView{Exists: true, BootID: "b9"}}, reason: v1alpha1.ReasonEndNotProven},
+		"no claim":                   {facts: PodFacts{}, reason: v1alpha1.ReasonVolumePending},
+		"the claim is being deleted": {facts: PodFacts{Claim: gone}, reason: v1alpha1.ReasonVolumePending},
+		"a new volume":               {facts: PodFacts{Claim: claim}, create: true},
+		"the end was recorded": {
+			facts:  PodFacts{Claim: claim, Last: LastPod{UID: "a", Node: "n", Ended: "seen"}, Node: silent},
+			create: true,
+		},
+		"never given to a node": {
+			facts:  PodFacts{Claim: claim, Last: LastPod{UID: "a"}},
+			create: true,
+			ended:  "it was never given to a node",
+		},
+		"removed gracefully": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain},
+			create: true,
+			ended:  "its node reported the end of its containers",
+		},
+		"its image could not be pulled": {
+			facts: PodFacts{
+				Claim: claim,
+				Last:  LastPod{UID: "a", Node: "n", Unstarted: true},
+				Node:  silent,
+				End:   endUnlessStarted,
+			},
+			create: true,
+			ended:  "its node reported the end of its containers",
+		},
+		"a container was lost": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endUnlessStarted},
+			reason: v1alpha1.ReasonEndNotProven,
+		},
+		"deleted by force, node alive": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: ready},
+			create: true,
+			node:   "n",
+		},
+		"deleted by force, node silent": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: silent},
+			reason: v1alpha1.ReasonEndNotProven,
+		},
+		"deleted by force, node object gone": {
+			facts:  PodFacts{Claim: claim, Last: last},
+			reason: v1alpha1.ReasonEndNotProven,
+		},
+		"the node has restarted": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: rebooted},
+			create: true,
+			ended:  "its node has restarted since",
+		},
+		"the node is out of service": {
+			facts:  PodFacts{Claim: claim, Last: last, Node: outOfService},
+			create: true,
+			ended:  "its node is marked out of service",
+		},
+		"input not usable": {facts: PodFacts{Claim: claim, Hold: true}},
+		"input not usable, end still recorded": {
+			facts: PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain, Hold: true},
+			ended: "its node reported the end of its containers",
+		},
+		"boot id never seen, node has another": {
+			facts: PodFacts{
+				Claim: claim,
+				Last:  LastPod{UID: "a", Node: "n"},
+				Node:  NodeView{Exists: true, BootID: "b9"},
+			},
+			reason: v1alpha1.ReasonEndNotProven,
+		},
 	} {
 		plan := PlanPod(c.facts)
 		var reason, ended string
@@ -141,17 +242,61 @@ func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 		pod  *corev1.Pod
 		want *LastPod
 	}{
-		"a new pod":                               {last: LastPod{}, pod: testPod("a", ""), want: &LastPod{UID: "a", Unstarted: true}},
-		"it was given to a node":                  {last: LastPod{UID: "a", Unstarted: true}, pod: testPod("a", "n"), want: &LastPod{UID: "a", Node: "n", Unstarted: true}},
-		"it runs there":                           {last: LastPod{UID: "a", Node: "n"}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"nothing new":                             {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", running), want: nil},
-		"it went on after a restart of its node":  {last: LastPod{UID: "a", Node: "n", BootID: "b1"}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"it runs for the first time":              {last: LastPod{UID: "a", Node: "n", Unstarted: true}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"its image is not there":                  {last: LastPod{UID: "a", Node: "n", Unstarted: true}, pod: testPod("a", "n", imageMissing), want: nil},
-		"it is ending and still runs":             {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", running, deleting), want: nil},
-		"a container that only starts again":      {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", terminated("Error")), want: nil},
-		"it has ended":                            {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", terminated("Error"), deleting, inPhase(corev1.PodFailed)), want: &LastPod{UID: "a", Node: "n", BootID: "b2", Ended: "its node reported the end of its containers"}},
-		"another pod than the one that had ended": {last: LastPod{UID: "z", Node: "m", BootID: "b0", Ended: "yes"}, pod: testPod("a", "n"), want: &LastPod{UID: "a", Node: "n", Unstarted: true}},
+		"a new pod": {
+			last: LastPod{},
+			pod:  testPod("a", ""),
+			want: &LastPod{UID: "a", Unstarted: true},
+		},
+		"it was given to a node": {
+			last: LastPod{UID: "a", Unstarted: true},
+			pod:  testPod("a", "n"),
+			want: &LastPod{UID: "a", Node: "n", Unstarted: true},
+		},
+		"it runs there": {
+			last: LastPod{UID: "a", Node: "n"},
+			pod:  testPod("a", "n", running),
+			want: &LastPod{UID: "a", Node: "n", BootID: "b2"},
+		},
+		"nothing new": {
+			last: LastPod{UID: "a", Node: "n", BootID: "b2"},
+			pod:  testPod("a", "n", running),
+			want: nil,
+		},
+		"it went on after a restart of its node": {
+			last: LastPod{UID: "a", Node: "n", BootID: "b1"},
+			pod:  testPod("a", "n", running),
+			want: &LastPod{UID: "a", Node: "n", BootID: "b2"},
+		},
+		"it runs for the first time": {
+			last: LastPod{UID: "a", Node: "n", Unstarted: true},
+			pod:  testPod("a", "n", running),
+			want: &LastPod{UID: "a", Node: "n", BootID: "b2"},
+		},
+		"its image is not there": {
+			last: LastPod{UID: "a", Node: "n", Unstarted: true},
+			pod:  testPod("a", "n", imageMissing),
+			want: nil,
+		},
+		"it is ending and still runs": {
+			last: LastPod{UID: "a", Node: "n", BootID: "b2"},
+			pod:  testPod("a", "n", running, deleting),
+			want: nil,
+		},
+		"a container that only starts again": {
+			last: LastPod{UID: "a", Node: "n", BootID: "b2"},
+			pod:  testPod("a", "n", terminated("Error")),
+			want: nil,
+		},
+		"it has ended": {
+			last: LastPod{UID: "a", Node: "n", BootID: "b2"},
+			pod:  testPod("a", "n", terminated("Error"), deleting, inPhase(corev1.PodFailed)),
+			want: &LastPod{UID: "a", Node: "n", BootID: "b2", Ended: "its node reported the end of its containers"},
+		},
+		"another pod than the one that had ended": {
+			last: LastPod{UID: "z", Node: "m", BootID: "b0", Ended: "yes"},
+			pod:  testPod("a", "n"),
+			want: &LastPod{UID: "a", Node: "n", Unstarted: true},
+		},
 	} {
 		plan := PlanPod(PodFacts{Claim: claim, Last: c.last, Pod: c.pod, Node: node})
 		if diff := cmp.Diff(c.want, plan.Record); diff != "" {
@@ -171,12 +316,33 @@ func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 		facts PodFacts
 		want  bool
 	}{
-		"just made, and written down in this pass": {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held)}, want: true},
-		"written down before":                      {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held), Last: LastPod{UID: "a"}}, want: true},
-		"there is no claim to write it down on":    {facts: PodFacts{Pod: testPod("a", "", held)}, want: false},
-		"told to stop":                             {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), Last: LastPod{UID: "a"}}, want: false},
-		"released already":                         {facts: PodFacts{Claim: claim, Pod: testPod("a", ""), Last: LastPod{UID: "a"}}, want: false},
-		"held back by somebody else":               {facts: PodFacts{Claim: claim, Pod: testPod("a", "", func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/x"}} }), Last: LastPod{UID: "a"}}, want: false},
+		"just made, and written down in this pass": {
+			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held)},
+			want:  true,
+		},
+		"written down before": {
+			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held), Last: LastPod{UID: "a"}},
+			want:  true,
+		},
+		"there is no claim to write it down on": {facts: PodFacts{Pod: testPod("a", "", held)}, want: false},
+		"told to stop": {
+			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), Last: LastPod{UID: "a"}},
+			want:  false,
+		},
+		"released already": {
+			facts: PodFacts{Claim: claim, Pod: testPod("a", ""), Last: LastPod{UID: "a"}},
+			want:  false,
+		},
+		"held back by somebody else": {
+			facts: PodFacts{
+				Claim: claim,
+				Pod: testPod("a", "", func(p *corev1.Pod) {
+					p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/x"}}
+				}),
+				Last: LastPod{UID: "a"},
+			},
+			want: false,
+		},
 	} {
 		if got := PlanPod(c.facts).Release; got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
@@ -204,12 +370,18 @@ func TestAnEvictedPodIsTakenAwayOnceItHasEnded(t *testing.T) {
 
 func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 	t.Parallel()
-	plan := PlanPod(PodFacts{Claim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-shop-0"}},
-		Last: LastPod{UID: "a", Node: "worker-3", BootID: "b"}})
+	plan := PlanPod(PodFacts{
+		Claim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-shop-0"}},
+		Last:  LastPod{UID: "a", Node: "worker-3", BootID: "b"},
+	})
 	if plan.Trouble == nil {
 		t.Fatal("no problem")
 	}
-	for _, want := range []string{"worker-3", "kubectl annotate pvc data-shop-0 " + v1alpha1.AnnotationLastPod + "-", corev1.TaintNodeOutOfService} {
+	for _, want := range []string{
+		"worker-3",
+		"kubectl annotate pvc data-shop-0 " + v1alpha1.AnnotationLastPod + "-",
+		corev1.TaintNodeOutOfService,
+	} {
 		if !strings.Contains(plan.Trouble.Message, want) {
 			t.Errorf("the message does not say %q: %s", want, plan.Trouble.Message)
 		}
@@ -235,7 +407,9 @@ func TestAPodThatCannotStopIsExplained(t *testing.T) {
 		"it was not told to stop": {pod: testPod("a", "worker-3", running), node: silent, now: due, want: false},
 	} {
 		got := CannotStop(c.pod, c.node, c.now)
-		if (got != nil) != c.want || (got != nil && !strings.Contains(got.Message, "kubectl taint node worker-3 "+corev1.TaintNodeOutOfService+"=")) {
+		if (got != nil) != c.want ||
+			(got != nil &&
+				!strings.Contains(got.Message, "kubectl taint node worker-3 "+corev1.TaintNodeOutOfService+"=")) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -261,7 +435,9 @@ func TestARecordSurvivesTheClaim(t *testing.T) {
 		{l: LastPod{UID: "a", Node: "n"}, want: `{"later":{"a":1},"node":"n","uid":"a"}`},
 		{l: LastPod{UID: "b"}, want: `{"uid":"b"}`}, // what was said of another pod goes with it
 	} {
-		if err := SetLastPod(claim, step.l); err != nil || claim.Annotations[v1alpha1.AnnotationLastPod] != step.want || claim.Annotations["other"] != "x" {
+		if err := SetLastPod(claim, step.l); err != nil ||
+			claim.Annotations[v1alpha1.AnnotationLastPod] != step.want ||
+			claim.Annotations["other"] != "x" {
 			t.Errorf("annotations %v, %v, want %s", claim.Annotations, err, step.want)
 		}
 	}

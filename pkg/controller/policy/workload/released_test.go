@@ -18,7 +18,8 @@ func TestReleased_LastPodsAreReadWhole(t *testing.T) {
 	released.Check(t, "volume claims", func(t *testing.T, r *released.Release) {
 		for _, text := range r.Lines("objects/last-pods.txt") {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
-				Name: "data-demo-0", Annotations: map[string]string{v1alpha1.Group + "/last-pod": text},
+				Name:        "data-demo-0",
+				Annotations: map[string]string{v1alpha1.Group + "/last-pod": text},
 			}}
 			last, err := ParseLastPod(claim)
 			if err != nil {

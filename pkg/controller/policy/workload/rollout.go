@@ -10,11 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// firstStartTime is how long a new server may take to copy its system databases. Stopping it during the copy ruins them.
+// firstStartTime is how long a new server may take to copy its system databases. Stopping it during the
+// copy ruins them.
 const firstStartTime = time.Minute
 
-// FirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns 0 once the
-// container has restarted, because new settings may be what the server needs.
+// FirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns 0 once
+// the container has restarted, because new settings may be what the server needs.
 func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name == v1alpha1.ContainerName && c.State.Running != nil && c.RestartCount == 0 && !Ready(pod) {
@@ -34,12 +35,13 @@ type RolloutFacts struct {
 	Broken []string
 	// Unhealthy is why the group is not writable with every replica synchronized; empty when it is.
 	Unhealthy string
-	// Busy describes what is in progress, such as an operation or another pod that is missing or stopping. It is "" if nothing
-	// is.
+	// Busy describes what is in progress, such as an operation or another pod that is missing or
+	// stopping. It is "" if nothing is.
 	Busy string
 	// Recovering is true while the operator is repairing a replica.
 	Recovering bool
-	// Holder is the primary. Successor is the replica that takes over without data loss when the primary's pod is deleted.
+	// Holder is the primary. Successor is the replica that takes over without data loss when the
+	// primary's pod is deleted.
 	Holder, Successor string
 	// Alone is true if the primary is the only replica with data.
 	Alone bool
@@ -57,12 +59,14 @@ type RolloutFacts struct {
 
 // NextRollout returns the replica whose pod to replace now, or else what the rollout is waiting for.
 //
-// Pods are replaced one at a time: asynchronous replicas first, then the other secondaries, each from the highest ordinal.
-// The primary is last. It is replaced only if another replica can take over (deleting its pod causes a switchover), if it is the
-// only replica with data, or if the settings let no replica take over and a person has requested the restart.
+// Pods are replaced one at a time: asynchronous replicas first, then the other secondaries, each from the
+// highest ordinal.
+// The primary is last. It is replaced only if another replica can take over (deleting its pod causes a switchover), if
+// it is the only replica with data, or if the settings let no replica take over and a person has requested the restart.
 //
-// An outdated secondary that is not ready, or that a person has named, is replaced even while the group is unhealthy, so that a
-// bad change can be corrected. A stranded one does not even wait for other pods, because commits may be waiting for it.
+// An outdated secondary that is not ready, or that a person has named, is replaced even while the group
+// is unhealthy, so that a bad change can be corrected. A stranded one does not even wait for other pods,
+// because commits may be waiting for it.
 func NextRollout(f RolloutFacts) (replica, waits string) {
 	switch {
 	case len(f.Stranded) > 0:
@@ -100,7 +104,8 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	return "", "no replica can take over from " + f.Holder + " without data loss"
 }
 
-// secondaries returns the outdated secondaries that can be replaced, in order, and why the first of the other pods is kept.
+// secondaries returns the outdated secondaries that can be replaced, in order, and why the first of the
+// other pods is kept.
 func (f RolloutFacts) secondaries() (names []string, kept string) {
 	for _, asynchronous := range []bool{true, false} {
 		for _, r := range slices.Backward(f.Replicas) {

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// OfBackupRequest returns the events for a backup request that has begun or ended. q is the one in the annotation, or nil.
+// OfBackupRequest returns the events for a backup request that has begun or ended. q is the one in the
+// annotation, or nil.
 func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) []Event {
 	if after == nil || !v1alpha1.RequestKind(after.Kind).OfBackups() {
 		return nil

@@ -24,7 +24,11 @@ func OfRotation(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) 
 		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.ReasonRotatingCertificates, Note: note})
 	}
 	if after.Result == v1alpha1.RequestDone && (begun || before.Result != after.Result) {
-		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventCertificateIssued, Note: after.Message})
+		out = append(out, Event{
+			Kind:   corev1.EventTypeNormal,
+			Reason: v1alpha1.EventCertificateIssued,
+			Note:   after.Message,
+		})
 	}
 	return out
 }

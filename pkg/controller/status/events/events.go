@@ -1,5 +1,5 @@
-// Package events derives Kubernetes events from the difference between two statuses. It neither reads nor writes objects: the
-// caller records the events.
+// Package events derives Kubernetes events from the difference between two statuses. It neither reads nor writes
+// objects: the caller records the events.
 package events
 
 import (
@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// OfGroup returns the events for a change of a group's status. Pass the stored status and the one that has just replaced it, so
-// that each event is recorded once, whichever process wrote the status.
+// OfGroup returns the events for a change of a group's status. Pass the stored status and the one that has just
+// replaced it, so that each event is recorded once, whichever process wrote the status.
 func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	return slices.Concat(
 		orders(before, after, restart),
@@ -37,7 +37,8 @@ type Event struct {
 func badWhenTrue(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked,
-		v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDefinitionOutdated,
+		v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
+		v1alpha1.ConditionDefinitionOutdated,
 		v1alpha1.ConditionSettingsIgnored, v1alpha1.ConditionStoragePressure:
 		return true
 	}
@@ -53,15 +54,15 @@ func aboutInput(conditionType string) bool {
 	return false
 }
 
-// toldElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover, and Ready
-// and the summaries only repeat other conditions.
+// toldElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover,
+// and Ready and the summaries only repeat other conditions.
 func toldElsewhere(conditionType string) bool {
 	return conditionType == v1alpha1.ConditionFailoverBlocked || conditionType == v1alpha1.ConditionReady ||
 		conditionType == v1alpha1.ConditionProblemFound || summary.Has(conditionType)
 }
 
-// Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new phase. Pass
-// the stored values and those that have just replaced them, so that each event is recorded once.
+// Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new
+// phase. Pass the stored values and those that have just replaced them, so that each event is recorded once.
 func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, reason string) []Event {
 	var out []Event
 	for _, c := range after {
@@ -83,7 +84,8 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		case c.Type == v1alpha1.ConditionRollingChange:
 			// The reason alternates for each pod of a rollout, so report only the start and the end.
 			windowed := (old.Reason == v1alpha1.ReasonRestartScheduled) != (c.Reason == v1alpha1.ReasonRestartScheduled)
-			if (windowed || v1alpha1.RollingOut(*old) != v1alpha1.RollingOut(c)) && c.Reason != v1alpha1.ReasonDrainWaits {
+			if (windowed || v1alpha1.RollingOut(*old) != v1alpha1.RollingOut(c)) &&
+				c.Reason != v1alpha1.ReasonDrainWaits {
 				out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: c.Reason, Note: c.Message})
 			}
 		case c.Type == v1alpha1.ConditionStorageResizing:
@@ -95,23 +97,37 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 				out = append(out, Event{Kind: kind, Reason: c.Reason, Note: c.Message})
 			}
 		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !starting(c.Reason):
-			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: c.Reason, Note: c.Type + " is " + string(c.Status) + ": " + c.Message})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeWarning,
+				Reason: c.Reason,
+				Note:   c.Type + " is " + string(c.Status) + ": " + c.Message,
+			})
 		case !bad && old.Status != c.Status && old.Status != metav1.ConditionUnknown:
-			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: c.Reason, Note: c.Type + " is " + string(c.Status) + ": " + c.Message})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeNormal,
+				Reason: c.Reason,
+				Note:   c.Type + " is " + string(c.Status) + ": " + c.Message,
+			})
 		}
 	}
 	if oldPhase != newPhase {
 		kind := corev1.EventTypeNormal
-		if newPhase == v1alpha1.PhaseBlocked || newPhase == v1alpha1.PhaseFailed || newPhase == v1alpha1.PhaseFailingOver {
+		if newPhase == v1alpha1.PhaseBlocked ||
+			newPhase == v1alpha1.PhaseFailed ||
+			newPhase == v1alpha1.PhaseFailingOver {
 			kind = corev1.EventTypeWarning
 		}
-		out = append(out, Event{Kind: kind, Reason: v1alpha1.EventPhaseChanged, Note: cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason})
+		out = append(out, Event{
+			Kind:   kind,
+			Reason: v1alpha1.EventPhaseChanged,
+			Note:   cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason,
+		})
 	}
 	return out
 }
 
-// orders returns the events for what people have requested: replicas that were fenced or unfenced, and restarts that began or
-// finished.
+// orders returns the events for what people have requested: replicas that were fenced or unfenced, and
+// restarts that began or finished.
 func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	var out []Event
 	fenced := map[string]bool{}
@@ -123,12 +139,23 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 		switch {
 		case !known || was == r.Fenced:
 		case r.Fenced:
-			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventReplicaFenced, Note: r.Name + " is " + FencedText(r.Fence)})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeWarning,
+				Reason: v1alpha1.EventReplicaFenced,
+				Note:   r.Name + " is " + FencedText(r.Fence),
+			})
 		default:
-			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventReplicaUnfenced, Note: r.Name + " is no longer fenced"})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeNormal,
+				Reason: v1alpha1.EventReplicaUnfenced,
+				Note:   r.Name + " is no longer fenced",
+			})
 		}
 	}
-	if last := after.LastRequest; last != nil && last.Kind == string(v1alpha1.RequestRestart) && restart != nil && last.ID == restart.ID {
+	if last := after.LastRequest; last != nil &&
+		last.Kind == string(v1alpha1.RequestRestart) &&
+		restart != nil &&
+		last.ID == restart.ID {
 		old := before.LastRequest
 		what := "all replicas"
 		if last.Target != "" {
@@ -148,7 +175,11 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 				kind = corev1.EventTypeWarning
 				reason = v1alpha1.EventRefused
 			}
-			out = append(out, Event{Kind: kind, Reason: reason, Note: "The restart of " + what + " (" + last.ID + "): " + last.Message})
+			out = append(out, Event{
+				Kind:   kind,
+				Reason: reason,
+				Note:   "The restart of " + what + " (" + last.ID + "): " + last.Message,
+			})
 		}
 	}
 	return out
@@ -157,7 +188,8 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 // starting reports whether a reason describes a normal startup instead of a fault.
 func starting(reason string) bool {
 	switch reason {
-	case v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonStarting, v1alpha1.ReasonRestoringServer:
+	case v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonStarting,
+		v1alpha1.ReasonRestoringServer:
 		return true
 	}
 	return false

@@ -20,7 +20,8 @@ const (
 	oftenWindow = time.Hour
 )
 
-// repeatedEvictions returns a warning for each switchover that continues a series which the end of the primary's pod has caused.
+// repeatedEvictions returns a warning for each switchover that continues a series which the end of the
+// primary's pod has caused.
 // The history has the newest change first.
 func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	if len(after) == 0 || !podEnded(after[0]) {
@@ -39,12 +40,19 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	if n < oftenCount {
 		return nil
 	}
-	return []Event{{Kind: corev1.EventTypeWarning, Reason: eventPrimaryMovesOften, Note: fmt.Sprintf("the primary's pod was evicted or deleted %d times within an hour, and each switchover interrupted writes. "+
-		`If an autoscaler or a descheduler evicts it, exempt the pods in spec.podAnnotations, for example with cluster-autoscaler.kubernetes.io/safe-to-evict: "false" `+
-		`or karpenter.sh/do-not-disrupt: "true"`, n)}}
+	return []Event{{
+		Kind:   corev1.EventTypeWarning,
+		Reason: eventPrimaryMovesOften,
+		Note: fmt.Sprintf("the primary's pod was evicted or deleted %d times within an hour, "+
+			"and each switchover interrupted writes. "+
+			`If an autoscaler or a descheduler evicts it, exempt the pods in spec.podAnnotations, for example with cluster-autoscaler.kubernetes.io/safe-to-evict: "false" `+
+			`or karpenter.sh/do-not-disrupt: "true"`, n),
+	}}
 }
 
 // podEnded reports whether someone other than the operator has caused a switchover by ending the primary's pod.
 func podEnded(c v1alpha1.RoleChange) bool {
-	return c.Result == ag.ChangeDone && strings.Contains(c.Cause, advice.PodTerminating(c.From)) && !strings.Contains(c.Cause, advice.EndedByOperator)
+	return c.Result == ag.ChangeDone &&
+		strings.Contains(c.Cause, advice.PodTerminating(c.From)) &&
+		!strings.Contains(c.Cause, advice.EndedByOperator)
 }

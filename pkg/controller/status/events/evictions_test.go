@@ -23,7 +23,11 @@ func TestEvictionsWithoutEndAreNamed(t *testing.T) {
 	}{
 		{cause: ended, apart: 45 * time.Second, want: []int{3, 4}},
 		{cause: "node a is being drained, and " + ended, apart: time.Minute, want: []int{3, 4}},
-		{cause: ended + " (" + advice.EndedByOperator + ", because its settings changed)", apart: time.Minute, want: nil},
+		{
+			cause: ended + " (" + advice.EndedByOperator + ", because its settings changed)",
+			apart: time.Minute,
+			want:  nil,
+		},
 		{cause: ended, apart: 31 * time.Minute, want: nil},
 		{cause: "requested by alice", apart: 45 * time.Second, want: nil},
 	} {
@@ -31,7 +35,12 @@ func TestEvictionsWithoutEndAreNamed(t *testing.T) {
 		var got []int
 		for i := 1; i <= 4; i++ {
 			after.History = append([]v1alpha1.RoleChange{{
-				From: "demo-0", To: "demo-1", Cause: c.cause, Epoch: int64(i), Result: ag.ChangeDone, StartedAt: metav1.NewTime(time.Unix(0, 0).Add(time.Duration(i) * c.apart)),
+				From:      "demo-0",
+				To:        "demo-1",
+				Cause:     c.cause,
+				Epoch:     int64(i),
+				Result:    ag.ChangeDone,
+				StartedAt: metav1.NewTime(time.Unix(0, 0).Add(time.Duration(i) * c.apart)),
 			}}, before.History...)
 			for _, e := range slices.Concat(OfGroup(before, after, nil), OfGroup(after, after, nil)) {
 				if strings.Contains(e.Note, "safe-to-evict") {

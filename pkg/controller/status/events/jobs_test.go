@@ -17,12 +17,20 @@ func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 		running []string
 		silent  bool
 	}{
-		{primary: "ag1-0", running: []string{"short"}}, {primary: "ag1-0", running: []string{"etl", "backup"}}, {primary: "ag1-0", silent: true}, {},
-		{primary: "ag1-1", silent: true}, {primary: "ag1-1"}, {primary: "ag1-0"},
+		{primary: "ag1-0", running: []string{"short"}},
+		{primary: "ag1-0", running: []string{"etl", "backup"}},
+		{primary: "ag1-0", silent: true},
+		{},
+		{primary: "ag1-1", silent: true},
+		{primary: "ag1-1"},
+		{primary: "ag1-0"},
 	} {
 		var snap ag.Snapshot
 		if !x.silent {
-			snap.Replicas = []ag.Replica{{Name: x.primary, Manager: ag.Manager{Objects: &ag.ServerObjects{Running: x.running}}}}
+			snap.Replicas = []ag.Replica{{
+				Name:    x.primary,
+				Manager: ag.Manager{Objects: &ag.ServerObjects{Running: x.running}},
+			}}
 		}
 		next := status
 		next.PrimaryReplica = x.primary
@@ -32,7 +40,8 @@ func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 		}
 		status = next
 	}
-	if len(events) != 1 || !strings.HasPrefix(events[0], "JobInterrupted running on ag1-0 when ag1-1 became the primary: etl, backup") {
+	if len(events) != 1 ||
+		!strings.HasPrefix(events[0], "JobInterrupted running on ag1-0 when ag1-1 became the primary: etl, backup") {
 		t.Errorf("events: %q", events)
 	}
 }

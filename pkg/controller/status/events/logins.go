@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// noticeKept is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a removed
-	// notice is not added again.
+	// noticeKept is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a
+	// removed notice is not added again.
 	noticeKept = 15 * time.Minute
 	// mostLoginNotices is the maximum length of status.loginNotices.
 	mostLoginNotices = 50
@@ -58,10 +58,19 @@ func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
 		names := strings.Join(n.Names, ", ")
 		switch n.Reason {
 		case v1alpha1.EventLoginDropped:
-			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: n.Reason, Note: "dropped on " + n.Replica + ", as on the primary: " + names})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeNormal,
+				Reason: n.Reason,
+				Note:   "dropped on " + n.Replica + ", as on the primary: " + names,
+			})
 		case v1alpha1.EventLoginReplaced:
-			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: n.Reason, Note: "renamed and disabled on " + n.Replica +
-				", because the login of that name on the primary has another SID: " + names + ". Drop them if no application needs them"})
+			out = append(out, Event{
+				Kind:   corev1.EventTypeWarning,
+				Reason: n.Reason,
+				Note: "renamed and disabled on " + n.Replica +
+					", because the login of that name on the primary has another SID: " + names +
+					". Drop them if no application needs them",
+			})
 		}
 	}
 	return out

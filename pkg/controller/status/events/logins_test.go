@@ -28,7 +28,10 @@ func TestLoginNotices_HaveOneEventEach(t *testing.T) {
 		}
 		status = next
 	}
-	if len(events) != 2 || !strings.HasPrefix(events[0], "LoginDropped dropped on ag1-1") || !strings.Contains(events[0], "web, app") || !strings.Contains(events[1], "etl (replaced") {
+	if len(events) != 2 ||
+		!strings.HasPrefix(events[0], "LoginDropped dropped on ag1-1") ||
+		!strings.Contains(events[0], "web, app") ||
+		!strings.Contains(events[1], "etl (replaced") {
 		t.Errorf("events: %q", events)
 	}
 	if len(status) != 0 {

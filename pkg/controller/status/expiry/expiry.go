@@ -37,8 +37,10 @@ func (f Facts) Fill(v server.View) {
 		return
 	}
 	*s.Certificates = &next
-	if c, known := f.condition(next.Expiries, meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionCertificatesCurrent)); known {
-		c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionCertificatesCurrent, f.Scope.Resource.GetGeneration(), metav1.NewTime(f.Now)
+	if c, known := f.condition(next.Expiries,
+		meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionCertificatesCurrent)); known {
+		c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionCertificatesCurrent,
+			f.Scope.Resource.GetGeneration(), metav1.NewTime(f.Now)
 		meta.SetStatusCondition(s.Conditions, c)
 	}
 }
@@ -58,7 +60,11 @@ func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Certific
 	var list []v1alpha1.CertificateExpiry
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
 		if at := firstKnown(seen, expiryOf(stored, kind, name), guess); !at.IsZero() {
-			list = append(list, v1alpha1.CertificateExpiry{Kind: kind, Name: name, Expires: metav1.NewTime(at.UTC().Truncate(time.Second))})
+			list = append(list, v1alpha1.CertificateExpiry{
+				Kind:    kind,
+				Name:    name,
+				Expires: metav1.NewTime(at.UTC().Truncate(time.Second)),
+			})
 		}
 	}
 	var authority time.Time
@@ -66,7 +72,8 @@ func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Certific
 		r := f.replica(name)
 		secret := f.Scope.Expiries.Secrets[name]
 		add(v1alpha1.CertificateEndpoint, name, r.Local.EndpointCertExpiry, time.Time{})
-		// An older instance manager does not report what its server serves. That is the first date that was seen in the Secret.
+		// An older instance manager does not report what its server serves. That is the first date that
+		// was seen in the Secret.
 		add(v1alpha1.CertificateTDS, name, r.Manager.ServesUntil, secret.TDS)
 		add(v1alpha1.CertificateManager, name, secret.Manager, time.Time{})
 		authority = firstKnown(authority, secret.Authority)
@@ -104,12 +111,13 @@ func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, nam
 	return time.Time{}
 }
 
-// MarkRestarts adds to the outdated pods those whose server presents a certificate that is about to expire, if their Secret has
-// a better one. It reports whether it has added any.
+// MarkRestarts adds to the outdated pods those whose server presents a certificate that is about to expire, if their
+// Secret has a better one. It reports whether it has added any.
 func (f Facts) MarkRestarts() bool {
 	sc := f.Scope
 	limit := f.Now.Add(scope.RestartAhead)
-	if w := sc.Window; w.This.Open(f.Now) && w.Following.End.After(limit) { // this may be the last window before the expiry
+	// this may be the last window before the expiry
+	if w := sc.Window; w.This.Open(f.Now) && w.Following.End.After(limit) {
 		limit = w.Following.End
 	}
 	for _, name := range sc.Server.Replicas {
@@ -129,9 +137,11 @@ func (f Facts) MarkRestarts() bool {
 	return len(sc.Expiries.Restarts) > 0
 }
 
-// Superseded returns when the TDS certificate that a server presents expires, or zero unless its Secret has one that lasts longer.
+// Superseded returns when the TDS certificate that a server presents expires, or zero unless its Secret
+// has one that lasts longer.
 func (f Facts) Superseded(name string) time.Time {
-	served := firstKnown(f.replica(name).Manager.ServesUntil, expiryOf(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, name))
+	served := firstKnown(f.replica(name).Manager.ServesUntil,
+		expiryOf(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, name))
 	if !f.Scope.Expiries.Secrets[name].TDS.After(served) {
 		return time.Time{}
 	}

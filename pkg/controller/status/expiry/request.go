@@ -14,8 +14,9 @@ import (
 
 const kind = string(v1alpha1.RequestRotateCertificates)
 
-// Answer returns the progress or the result of an open request. It accepts the request by storing its time in the status: from
-// then on, the rotation follows from the certificates that are older, and continues if another request takes the annotation.
+// Answer returns the progress or the result of an open request. It accepts the request by storing its time in the
+// status: from then on, the rotation follows from the certificates that are older, and continues if another request
+// takes the annotation.
 func (f Facts) Answer(v server.View, id string) *v1alpha1.LastRequestStatus {
 	s := cmp.Or(v.Status().Certificates, &v1alpha1.CertificatesStatus{})
 	if v.Answer(id) == nil || s.RequestedAt == nil {
@@ -39,7 +40,14 @@ func Withdraw(v server.View, replaced bool) string {
 func (f Facts) now() *metav1.Time { return new(metav1.NewTime(f.Now).Rfc3339Copy()) }
 
 func (f Facts) end(id, result, reason, message string) *v1alpha1.LastRequestStatus {
-	return &v1alpha1.LastRequestStatus{ID: id, Kind: kind, Result: result, Reason: reason, Message: message, CompletedAt: f.now()}
+	return &v1alpha1.LastRequestStatus{
+		ID:          id,
+		Kind:        kind,
+		Result:      result,
+		Reason:      reason,
+		Message:     message,
+		CompletedAt: f.now(),
+	}
 }
 
 // state returns the progress or the result of the accepted request.
@@ -48,12 +56,15 @@ func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRe
 		return &v1alpha1.LastRequestStatus{ID: id, Kind: kind, Result: v1alpha1.RequestRunning, Message: message}
 	}
 	server, since := f.Scope.Server, s.Since()
-	issuing := slices.ContainsFunc(server.Replicas, func(name string) bool { return f.Scope.Expiries.Secrets[name].Issued.Before(since) })
+	issuing := slices.ContainsFunc(server.Replicas, func(name string) bool {
+		return f.Scope.Expiries.Secrets[name].Issued.Before(since)
+	})
 	switch {
 	case f.Scope.Paused:
 		return waiting(server.Name + " is paused")
 	case issuing && f.Scope.Expiries.AuthorityProblem != "":
-		return f.end(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed, "the TDS certificates stay until the CA can sign: "+f.Scope.Expiries.AuthorityProblem)
+		return f.end(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed,
+			"the TDS certificates stay until the CA can sign: "+f.Scope.Expiries.AuthorityProblem)
 	case issuing:
 		return waiting("issuing the TDS and instance manager certificates")
 	case server.Group == nil:
@@ -77,7 +88,8 @@ func (f Facts) summary() string {
 	for _, name := range f.Scope.Server.Replicas {
 		offered := f.replica(name).Local.EndpointCertificate
 		if _, ours := rotation.Created(offered, name); offered != "" && !ours {
-			parts = append(parts, name+" keeps the endpoint certificate "+offered+", which the operator has not created")
+			parts = append(parts,
+				name+" keeps the endpoint certificate "+offered+", which the operator has not created")
 		}
 	}
 	return strings.Join(parts, "; ")

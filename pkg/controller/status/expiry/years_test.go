@@ -52,10 +52,25 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	t.Helper()
-	s := &site{t: t, clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)), level: ag.ManagerLevel}
-	s.instance = &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo", UID: "uid", Annotations: map[string]string{}}}
+	s := &site{
+		t:     t,
+		clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
+		level: ag.ManagerLevel,
+	}
+	s.instance = &v1alpha1.SQLServerInstance{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo", UID: "uid", Annotations: map[string]string{}},
+	}
 	c := fake.NewClientBuilder().Build()
-	s.keeper = &secrets.Keeper{Client: &kube.Client{Client: c, Live: c, Scheme: clientgoscheme.Scheme, Clock: s.clock, Recorder: &events.FakeRecorder{}}, ClusterDomain: "cluster.local"}
+	s.keeper = &secrets.Keeper{
+		Client: &kube.Client{
+			Client:   c,
+			Live:     c,
+			Scheme:   clientgoscheme.Scheme,
+			Clock:    s.clock,
+			Recorder: &events.FakeRecorder{},
+		},
+		ClusterDomain: "cluster.local",
+	}
 	s.pass()
 	return s
 }
@@ -93,7 +108,11 @@ func (s *site) pass() {
 		s.served = s.certificate(desired.KeyTLSCert)
 	}
 	sc.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}}
-	f := expiry.Facts{Scope: sc, Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "pod", Level: s.level}, Now: s.clock.Now()}
+	f := expiry.Facts{
+		Scope:   sc,
+		Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "pod", Level: s.level},
+		Now:     s.clock.Now(),
+	}
 	if s.level >= ag.LevelDayTwo {
 		f.Manager.ServesUntil = s.served.NotAfter
 	}
@@ -114,18 +133,27 @@ func (s *site) handshakes(clientRoots []byte) error {
 	verify := func(cert *x509.Certificate, roots []byte, usage x509.ExtKeyUsage) error {
 		pool := x509.NewCertPool()
 		pool.AppendCertsFromPEM(roots)
-		_, err := cert.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: s.clock.Now(), KeyUsages: []x509.ExtKeyUsage{usage}})
+		_, err := cert.Verify(x509.VerifyOptions{
+			Roots:       pool,
+			CurrentTime: s.clock.Now(),
+			KeyUsages:   []x509.ExtKeyUsage{usage},
+		})
 		return err
 	}
 	if err := verify(s.served, clientRoots, x509.ExtKeyUsageServerAuth); err != nil {
 		return err
 	}
-	return verify(s.certificate(desired.KeyManager), s.secret("demo-0-tls").Data[desired.KeyCA], x509.ExtKeyUsageClientAuth)
+	return verify(
+		s.certificate(desired.KeyManager), s.secret("demo-0-tls").Data[desired.KeyCA], x509.ExtKeyUsageClientAuth,
+	)
 }
 
 func (s *site) published() []byte {
 	var m corev1.ConfigMap
-	if err := s.keeper.Get(s.t.Context(), client.ObjectKey{Namespace: "prod", Name: v1alpha1.CAConfigMapName("demo")}, &m); err != nil {
+	if err := s.keeper.Get(s.t.Context(), client.ObjectKey{
+		Namespace: "prod",
+		Name:      v1alpha1.CAConfigMapName("demo"),
+	}, &m); err != nil {
 		s.t.Fatal(err)
 	}
 	return []byte(m.Data[desired.KeyCA])
@@ -141,10 +169,14 @@ func (s *site) step() time.Duration {
 	return long.Pick(90*day, 5*day)
 }
 
-// The server is never restarted by a person. One client keeps its first copy of ca.crt until the condition asks for a new one.
+// The server is never restarted by a person. One client keeps its first copy of ca.crt until the
+// condition asks for a new one.
 func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	t.Parallel()
-	for name, level := range map[string]ag.Level{"this release": ag.ManagerLevel, "an older instance manager": ag.LevelLogins} {
+	for name, level := range map[string]ag.Level{
+		"this release":              ag.ManagerLevel,
+		"an older instance manager": ag.LevelLogins,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if level < ag.ManagerLevel {
@@ -187,8 +219,11 @@ func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 	}
 	s.clock.Step(2 * day)
 	s.pass()
-	const want = "the instance manager's certificate of demo-0 expires on 2027-01-01T00:00:00Z: the operator renews nothing during a pause. To end it: kubectl mssql resume demo -n prod"
-	if c := s.condition(); c.Reason != v1alpha1.ReasonCertificateExpires || c.Message != want || s.handshakes(s.published()) != nil {
+	const want = "the instance manager's certificate of demo-0 expires on 2027-01-01T00:00:00Z: " +
+		"the operator renews nothing during a pause. To end it: kubectl mssql resume demo -n prod"
+	if c := s.condition(); c.Reason != v1alpha1.ReasonCertificateExpires ||
+		c.Message != want ||
+		s.handshakes(s.published()) != nil {
 		t.Errorf("%+v", c)
 	}
 	if s.clock.Step(30 * day); s.handshakes(s.published()) == nil {
@@ -202,7 +237,10 @@ func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	before := s.secret("demo-0-tls")
 	authority := s.secret("demo-ca")
 	s.clock.Step(time.Hour)
-	s.instance.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRotateCertificates}.String()
+	s.instance.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{
+		ID:   "r1",
+		Kind: v1alpha1.RequestRotateCertificates,
+	}.String()
 	if s.pass(); s.instance.Status.LastRequest.Result != v1alpha1.RequestRunning {
 		t.Errorf("%+v", s.instance.Status.LastRequest)
 	}
@@ -216,8 +254,10 @@ func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	}
 	s.clock.Step(day)
 	s.pass()
-	if last := s.instance.Status.LastRequest; last.Result != v1alpha1.RequestDone || s.restarts > 0 ||
-		s.secret("demo-0-tls").ResourceVersion != after.ResourceVersion || s.secret("demo-ca").ResourceVersion != authority.ResourceVersion {
+	if last := s.instance.Status.LastRequest; last.Result != v1alpha1.RequestDone ||
+		s.restarts > 0 ||
+		s.secret("demo-0-tls").ResourceVersion != after.ResourceVersion ||
+		s.secret("demo-ca").ResourceVersion != authority.ResourceVersion {
 		t.Errorf("%+v, %d restarts, or a Secret was written again", last, s.restarts)
 	}
 }

@@ -60,7 +60,12 @@ func restartInstance(w write, q *v1alpha1.Request) *answer {
 
 // cutover has no answer while the standby is waiting: status.restore.standby shows that.
 func cutover(w write, q *v1alpha1.Request) *answer {
-	a := &answer{ID: q.ID, Kind: string(q.Kind), Result: v1alpha1.RequestRefused, Reason: v1alpha1.ReasonInvalidAnnotation}
+	a := &answer{
+		ID:     q.ID,
+		Kind:   string(q.Kind),
+		Result: v1alpha1.RequestRefused,
+		Reason: v1alpha1.ReasonInvalidAnnotation,
+	}
 	switch s, restore := w.Scope.Server, w.Status().Restore; {
 	case w.Answer(q.ID) != nil:
 		return nil

@@ -43,7 +43,9 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 	restarted := func(names ...int) func(*Facts) {
 		return func(f *Facts) {
 			for _, i := range names {
-				f.Scope.Pods[fmt.Sprintf("shop-%d", i)].Annotations = map[string]string{v1alpha1.AnnotationRestart: "r1"}
+				f.Scope.Pods[fmt.Sprintf(
+					"shop-%d", i,
+				)].Annotations = map[string]string{v1alpha1.AnnotationRestart: "r1"}
 			}
 		}
 	}
@@ -52,15 +54,27 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 		change func(*Facts)
 		want   string
 	}{
-		"nothing done yet":          {target: "", change: restarted(), want: v1alpha1.RequestRunning},
-		"two of three":              {target: "", change: restarted(1, 2), want: v1alpha1.RequestRunning},
-		"all":                       {target: "", change: restarted(0, 1, 2), want: v1alpha1.RequestDone},
-		"the named one":             {target: "shop-1", change: restarted(1), want: v1alpha1.RequestDone},
-		"another than the named":    {target: "shop-1", change: restarted(2), want: v1alpha1.RequestRunning},
-		"no such replica":           {target: "shop-9", change: restarted(), want: v1alpha1.RequestRefused},
-		"made anew, not ready yet":  {target: "shop-1", change: func(f *Facts) { restarted(1)(f); f.Scope.Pods["shop-1"].Status = corev1.PodStatus{} }, want: v1alpha1.RequestRunning},
-		"gone, not yet made anew":   {target: "shop-1", change: func(f *Facts) { delete(f.Scope.Pods, "shop-1") }, want: v1alpha1.RequestRunning},
-		"an order without a target": {target: "", change: func(f *Facts) { delete(f.Scope.Pods, "shop-0"); restarted(1, 2)(f) }, want: v1alpha1.RequestRunning},
+		"nothing done yet":       {target: "", change: restarted(), want: v1alpha1.RequestRunning},
+		"two of three":           {target: "", change: restarted(1, 2), want: v1alpha1.RequestRunning},
+		"all":                    {target: "", change: restarted(0, 1, 2), want: v1alpha1.RequestDone},
+		"the named one":          {target: "shop-1", change: restarted(1), want: v1alpha1.RequestDone},
+		"another than the named": {target: "shop-1", change: restarted(2), want: v1alpha1.RequestRunning},
+		"no such replica":        {target: "shop-9", change: restarted(), want: v1alpha1.RequestRefused},
+		"made anew, not ready yet": {
+			target: "shop-1",
+			change: func(f *Facts) { restarted(1)(f); f.Scope.Pods["shop-1"].Status = corev1.PodStatus{} },
+			want:   v1alpha1.RequestRunning,
+		},
+		"gone, not yet made anew": {
+			target: "shop-1",
+			change: func(f *Facts) { delete(f.Scope.Pods, "shop-1") },
+			want:   v1alpha1.RequestRunning,
+		},
+		"an order without a target": {
+			target: "",
+			change: func(f *Facts) { delete(f.Scope.Pods, "shop-0"); restarted(1, 2)(f) },
+			want:   v1alpha1.RequestRunning,
+		},
 	} {
 		if got := run(c.target, c.change); got.Result != c.want || got.Kind != "restart" {
 			t.Errorf("%s: %+v, want %s", name, got, c.want)

@@ -39,7 +39,9 @@ type write struct {
 func (f Facts) Fill(v server.View) {
 	w := write{Facts: f, View: v}
 	// For a group, the condition Configured names an unsupported kind.
-	if q := server.Unanswered(server.Request(f.Scope.Resource), v.Status().LastRequest); q != nil && v.Instance != nil && !Supported(v, q.Kind) {
+	if q := server.Unanswered(server.Request(f.Scope.Resource), v.Status().LastRequest); q != nil &&
+		v.Instance != nil &&
+		!Supported(v, q.Kind) {
 		w.store(reply(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 			"an instance supports only requests of the kinds "+strings.Join(supported(v), ", ")))
 	}
@@ -51,7 +53,8 @@ func (f Facts) Fill(v server.View) {
 }
 
 func (w write) advance(r row) {
-	// The annotation was read with the status, so the answer to a replaced request cannot overwrite that of its successor.
+	// The annotation was read with the status, so the answer to a replaced request cannot overwrite that
+	// of its successor.
 	q, err := v1alpha1.ParseRequest(w.Meta().Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
 		return // it may still be the running request
@@ -62,7 +65,8 @@ func (w write) advance(r row) {
 		running = v1alpha1.RequestKind(last.Kind)
 	}
 	if r.withdraw != nil && slices.Contains(r.kinds, running) && (q == nil || q.ID != last.ID) {
-		last.Result, last.Message, last.CompletedAt = v1alpha1.RequestCancelled, r.withdraw(w, q != nil), new(metav1.NewTime(w.Now))
+		last.Result, last.Message, last.CompletedAt = v1alpha1.RequestCancelled, r.withdraw(w, q != nil),
+			new(metav1.NewTime(w.Now))
 	}
 	switch {
 	case r.answer == nil || q == nil || !slices.Contains(r.kinds, q.Kind):
@@ -85,7 +89,8 @@ func (w write) store(a *answer) {
 func Events(before, after server.View) (list []events.Event) {
 	for _, r := range table {
 		if r.events != nil {
-			list = append(list, r.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
+			list = append(list,
+				r.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
 		}
 	}
 	return list

@@ -1,5 +1,5 @@
-// Package requests has the kinds of requests to a group or an instance, and writes status.lastRequest. It makes no calls: other
-// packages do the work, and record their findings in the scope.
+// Package requests has the kinds of requests to a group or an instance, and writes status.lastRequest. It makes no
+// calls: other packages do the work, and record their findings in the scope.
 package requests
 
 import (
@@ -35,7 +35,9 @@ type row struct {
 var table = []row{
 	{kinds: kinds{v1alpha1.RequestFailover, v1alpha1.RequestRebootstrap}, groupsOnly: true}, // the engine answers them
 	{
-		kinds: kinds{v1alpha1.RequestRestart}, yields: true, answer: restart,
+		kinds:    kinds{v1alpha1.RequestRestart},
+		yields:   true,
+		answer:   restart,
 		withdraw: func(w write, _ bool) string { return "canceled; " + w.Status().LastRequest.Message },
 	},
 	{kinds: kinds{v1alpha1.RequestCutover}, yields: true, answer: cutover},
@@ -51,7 +53,8 @@ var table = []row{
 		status: func(w write) { w.Scope.Password.Fill(w.View) },
 	},
 	{
-		kinds: kinds{v1alpha1.RequestRotateCertificates}, yields: true,
+		kinds:    kinds{v1alpha1.RequestRotateCertificates},
+		yields:   true,
 		withdraw: func(w write, replaced bool) string { return expiry.Withdraw(w.View, replaced) },
 		answer:   func(w write, q *v1alpha1.Request) *answer { return w.certificates().Answer(w.View, q.ID) },
 		status:   func(w write) { w.certificates().Fill(w.View) },
@@ -61,7 +64,9 @@ var table = []row{
 
 // Supported reports whether the server takes requests of a kind.
 func Supported(v server.View, kind v1alpha1.RequestKind) bool {
-	return slices.ContainsFunc(table, func(r row) bool { return slices.Contains(r.kinds, kind) && (v.Group != nil || !r.groupsOnly) })
+	return slices.ContainsFunc(table, func(r row) bool {
+		return slices.Contains(r.kinds, kind) && (v.Group != nil || !r.groupsOnly)
+	})
 }
 
 // supported lists the kinds of requests that the server takes.

@@ -22,15 +22,19 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden file")
 
-// The golden file has a line for each pair of a running request (ID old) and the one that takes the annotation (ID new), and below
-// it one for each circumstance that changes the result.
+// The golden file has a line for each pair of a running request (ID old) and the one that takes the annotation (ID
+// new), and below it one for each circumstance that changes the result.
 func TestEachPairOfARunningAndANewRequest(t *testing.T) {
 	t.Parallel()
-	running := []string{"none", "failover", "restart", "backup", "named-backup", "release-backup", "rotate-certificates"}
+	running := []string{
+		"none", "failover", "restart", "backup", "named-backup", "release-backup", "rotate-certificates",
+	}
 	var b strings.Builder
 	for _, resource := range []string{"group", "instance"} {
 		for _, old := range running {
-			for _, next := range slices.Concat(running, []string{"rebootstrap", "cutover", "rotate-password", "unknown", "unreadable", "same"}) {
+			for _, next := range slices.Concat(running, []string{
+				"rebootstrap", "cutover", "rotate-password", "unknown", "unreadable", "same",
+			}) {
 				usual := result(resource, old, next, "")
 				fmt.Fprintf(&b, "%s, %s, then %s: %s\n", resource, old, next, usual)
 				for _, circumstance := range []string{"role change", "stale findings", "old has ended"} {
@@ -80,7 +84,9 @@ func result(resource, old, next, circumstance string) string {
 		*read.StatusFields().LastRequest = last
 	}
 	if old == "rotate-certificates" {
-		*read.StatusFields().Certificates = &v1alpha1.CertificatesStatus{RequestedAt: new(metav1.NewTime(statustest.Now.Add(-time.Hour)))}
+		*read.StatusFields().Certificates = &v1alpha1.CertificatesStatus{
+			RequestedAt: new(metav1.NewTime(statustest.Now.Add(-time.Hour))),
+		}
 	}
 	read.Meta().Annotations = annotation("old", old)
 	written := read.Copy()
@@ -121,9 +127,20 @@ func work(sc *scope.Scope) *v1alpha1.LastRequestStatus {
 	switch q := server.Request(sc.Resource); {
 	case q == nil:
 	case q.Kind == v1alpha1.RequestRotatePassword:
-		sc.Password.Answer = &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Result: v1alpha1.RequestDone, Message: "rotated", CompletedAt: &metav1.Time{}}
+		sc.Password.Answer = &v1alpha1.LastRequestStatus{
+			ID:          q.ID,
+			Kind:        string(q.Kind),
+			Result:      v1alpha1.RequestDone,
+			Message:     "rotated",
+			CompletedAt: &metav1.Time{},
+		}
 	case q.Kind.OfBackups():
-		return &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Result: v1alpha1.RequestRunning, Message: "working"}
+		return &v1alpha1.LastRequestStatus{
+			ID:      q.ID,
+			Kind:    string(q.Kind),
+			Result:  v1alpha1.RequestRunning,
+			Message: "working",
+		}
 	}
 	return nil
 }
@@ -135,7 +152,11 @@ func TestRunning_AReplacedRequestKeepsTheAnswerOfItsSuccessor(t *testing.T) {
 		sc.Server.Meta().Annotations = annotation("old", old)
 		written := sc.Server.Copy()
 		written.Meta().Annotations = annotation("new", "failover")
-		written.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "new", Kind: "failover", Result: v1alpha1.RequestRunning}
+		written.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{
+			ID:     "new",
+			Kind:   "failover",
+			Result: v1alpha1.RequestRunning,
+		}
 		requests.Facts{Scope: sc, Report: report, Backup: work(sc), Now: statustest.Now}.Fill(written)
 		if got := written.Status().LastRequest; got.ID != "new" {
 			t.Errorf("%+v", got)

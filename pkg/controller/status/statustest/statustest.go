@@ -17,22 +17,38 @@ import (
 // Now is the time of the fixture.
 var Now = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 
-// HealthyGroup returns the group shop with three synchronized replicas, of which shop-0 is the primary, and what a pass finds
-// for it. Each call returns new values, which the test may change.
+// HealthyGroup returns the group shop with three synchronized replicas, of which shop-0 is the primary, and what a pass
+// finds for it. Each call returns new values, which the test may change.
 func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.Report) {
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u", Generation: 3}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u", Generation: 3},
+	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.InitializationComplete = true
 	sc := scope.New(desired.For(g), g)
 	report := &agops.Report{
-		Authority: ag.Authority{Exists: true, Epoch: 4, Holder: ag.Run{Replica: "shop-0", PodUID: "p0", Nonce: "n"}, GroupID: "gid", Rule: ag.CommitRule{K: 1, Number: 2,
-			Set: []ag.Member{{Replica: "shop-0"}, {Replica: "shop-1"}, {Replica: "shop-2"}}}},
+		Authority: ag.Authority{
+			Exists:  true,
+			Epoch:   4,
+			Holder:  ag.Run{Replica: "shop-0", PodUID: "p0", Nonce: "n"},
+			GroupID: "gid",
+			Rule: ag.CommitRule{
+				K:      1,
+				Number: 2,
+				Set:    []ag.Member{{Replica: "shop-0"}, {Replica: "shop-1"}, {Replica: "shop-2"}},
+			},
+		},
 		Memory: ag.Memory{Initialized: true},
 	}
 	for i := range 3 {
 		name := g.ReplicaName(i)
-		sc.Pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: sc.Server.Selector()}, Spec: corev1.PodSpec{NodeName: "node-" + name},
-			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}}
+		sc.Pods[name] = &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: sc.Server.Selector()},
+			Spec:       corev1.PodSpec{NodeName: "node-" + name},
+			Status: corev1.PodStatus{
+				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
+			},
+		}
 		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true}
 		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
 		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}

@@ -37,7 +37,14 @@ func Group(s *v1alpha1.SQLServerAvailabilityGroupStatus, before []metav1.Conditi
 // Instance does the same for an instance, whose pod has the given name.
 func Instance(s *v1alpha1.SQLServerInstanceStatus, pod string, before []metav1.Condition, now time.Time) {
 	doubtReady(s.Conditions, before, forWrites(pod, s.Volume, s.Volumes), now)
-	v := server{conditions: s.Conditions, phase: s.Phase, why: s.Reason, started: s.Version != "", full: fullVolume(pod, s.Volume, s.Volumes), databases: s.UnavailableDatabases}
+	v := server{
+		conditions: s.Conditions,
+		phase:      s.Phase,
+		why:        s.Reason,
+		started:    s.Version != "",
+		full:       fullVolume(pod, s.Volume, s.Volumes),
+		databases:  s.UnavailableDatabases,
+	}
 	v.state().write(&s.Conditions, s.ObservedGeneration, now)
 }
 
@@ -54,7 +61,11 @@ func (v server) state() state {
 		s.change = cause{reason: v1alpha1.ReasonFailingOver, message: v.why}
 	case v1alpha1.PhasePending, v1alpha1.PhaseStarting, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseRestoring:
 		if !s.fault.holds() {
-			s.change = cmp.Or(v.fromSpec(), v.byPhase(v1alpha1.ReasonStarting, v.isFalse(v1alpha1.ConditionConfigured), v.notTrue(v1alpha1.ConditionAvailable)))
+			s.change = cmp.Or(v.fromSpec(), v.byPhase(
+				v1alpha1.ReasonStarting,
+				v.isFalse(v1alpha1.ConditionConfigured),
+				v.notTrue(v1alpha1.ConditionAvailable),
+			))
 		}
 	case v1alpha1.PhaseDegraded:
 		s.change = cmp.Or(v.fromSpec(), v.filling())
@@ -69,10 +80,12 @@ func (v server) byPhase(otherwise string, causes ...cause) cause {
 	return cause{reason: cmp.Or(cmp.Or(causes...).reason, otherwise), message: v.why}
 }
 
-// fromSpec is the change of the spec that is not finished. An image that is not accepted starts none, and a restart that waits
-// for its window has not started: tools would time out, and Flux may then roll a release back.
+// fromSpec is the change of the spec that is not finished. An image that is not accepted starts none, and a restart
+// that waits for its window has not started: tools would time out, and Flux may then roll a release back.
 func (v server) fromSpec() cause {
-	rolling := v.isTrue(v1alpha1.ConditionRollingChange).except(v1alpha1.ReasonDrainWaits, v1alpha1.ReasonRestartScheduled)
+	rolling := v.isTrue(v1alpha1.ConditionRollingChange).except(
+		v1alpha1.ReasonDrainWaits, v1alpha1.ReasonRestartScheduled,
+	)
 	if v.isFalse(v1alpha1.ConditionImageReady).holds() {
 		rolling = cause{}
 	}
@@ -80,11 +93,12 @@ func (v server) fromSpec() cause {
 		v.isFalse(v1alpha1.ConditionConfigured).only(v1alpha1.ReasonControllerError))
 }
 
-// filling is the work that a group is degraded by without any failure: the rest of its creation, until it is healthy for the first
-// time, and databases that join. Argo CD would fail the sync that has caused it.
+// filling is the work that a group is degraded by without any failure: the rest of its creation, until it is healthy
+// for the first time, and databases that join. Argo CD would fail the sync that has caused it.
 func (v server) filling() cause {
 	creation := v.isTrue(v1alpha1.ConditionProgressing).only(
-		v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonRestoringServer, v1alpha1.ReasonCuttingOver)
+		v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonRestoringServer,
+		v1alpha1.ReasonCuttingOver)
 	switch {
 	case v.unusable().holds():
 		return cause{}
@@ -93,7 +107,10 @@ func (v server) filling() cause {
 	case v.isFalse(v1alpha1.ConditionHealthy).only(v1alpha1.ReasonReplicasMissing).holds():
 		return cause{}
 	}
-	return cmp.Or(v.isFalse(v1alpha1.ConditionDatabasesReady).only(v1alpha1.ReasonDatabasesMissing), v.isFalse(v1alpha1.ConditionDatabasesJoined).only(v1alpha1.ReasonJoining))
+	return cmp.Or(
+		v.isFalse(v1alpha1.ConditionDatabasesReady).only(v1alpha1.ReasonDatabasesMissing),
+		v.isFalse(v1alpha1.ConditionDatabasesJoined).only(v1alpha1.ReasonJoining),
+	)
 }
 
 // unwell is what is wrong with the servers.
@@ -111,7 +128,8 @@ func (v server) unwell() cause {
 	case !v.started, v.phase == v1alpha1.PhaseClosed, v.phase == v1alpha1.PhaseSwitchingOver:
 		return cause{}
 	case v.phase == v1alpha1.PhasePaused:
-		return health.except(v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff) // no replica takes over during a pause
+		// no replica takes over during a pause
+		return health.except(v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff)
 	case v.fromSpec().holds():
 		return cause{} // an instance is down while its pod is replaced
 	}
@@ -148,6 +166,8 @@ func (v server) stall() cause {
 	if v.phase == v1alpha1.PhaseBlocked || v.phase == v1alpha1.PhaseFailed {
 		return v.byPhase(v1alpha1.ReasonNoPrimary, blocked, configured)
 	}
-	return cmp.Or(v.isTrue(v1alpha1.ConditionBootstrapFailed), v.isTrue(v1alpha1.ConditionRecoveryBlocked), configured.final(),
-		v.isFalse(v1alpha1.ConditionImageReady).final(), v.isFalse(v1alpha1.ConditionRestored).final(), v.isFalse(v1alpha1.ConditionStorageResizing).final())
+	return cmp.Or(v.isTrue(v1alpha1.ConditionBootstrapFailed), v.isTrue(v1alpha1.ConditionRecoveryBlocked),
+		configured.final(),
+		v.isFalse(v1alpha1.ConditionImageReady).final(), v.isFalse(v1alpha1.ConditionRestored).final(),
+		v.isFalse(v1alpha1.ConditionStorageResizing).final())
 }

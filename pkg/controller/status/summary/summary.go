@@ -25,14 +25,18 @@ type state struct {
 	idle cause
 }
 
-// write sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True, as kstatus asks.
+// write sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True,
+// as kstatus asks.
 func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) {
 	s.fault = cmp.Or(s.stall, s.fault)
 	reconciling := cmp.Or(s.change, s.fault, s.held)
 	if s.stall.holds() {
 		s.change = cause{}
 		reconciling = cause{}
-		s.idle = cause{reason: s.stall.reason, message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded}
+		s.idle = cause{
+			reason:  s.stall.reason,
+			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
+		}
 	}
 	set := func(kind string, c, otherwise cause) {
 		status := metav1.ConditionTrue
@@ -45,10 +49,18 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 			return
 		}
 		meta.SetStatusCondition(list, metav1.Condition{
-			Type: kind, Status: status, Reason: c.reason, Message: c.message, ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now),
+			Type:               kind,
+			Status:             status,
+			Reason:             c.reason,
+			Message:            c.message,
+			ObservedGeneration: generation,
+			LastTransitionTime: metav1.NewTime(now),
 		})
 	}
-	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.idle, cause{reason: v1alpha1.ReasonAsExpected, message: "no change is in progress"}))
+	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.idle, cause{
+		reason:  v1alpha1.ReasonAsExpected,
+		message: "no change is in progress",
+	}))
 	set(v1alpha1.ConditionDegraded, s.fault, cause{reason: v1alpha1.ReasonAsExpected, message: "no failure is known"})
 	set(v1alpha1.ConditionReconciling, reconciling, cause{})
 	set(v1alpha1.ConditionStalled, s.stall, cause{})
@@ -57,7 +69,8 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 // Has reports whether a condition type is one that this package derives.
 func Has(conditionType string) bool {
 	switch conditionType {
-	case v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled:
+	case v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionReconciling,
+		v1alpha1.ConditionStalled:
 		return true
 	}
 	return false

@@ -19,7 +19,10 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 	}
 	for _, v := range all {
 		if v.UsedPercent != nil && *v.UsedPercent == 100 {
-			return cause{reason: v1alpha1.ReasonVolumeFull, message: fmt.Sprintf("the %s volume of %s is full", v.Name, replica)}
+			return cause{
+				reason:  v1alpha1.ReasonVolumeFull,
+				message: fmt.Sprintf("the %s volume of %s is full", v.Name, replica),
+			}
 		}
 	}
 	return cause{}
@@ -27,11 +30,14 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 
 // forWrites does the same for the volumes that a commit needs.
 func forWrites(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
-	return fullVolume(replica, data, slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == v1alpha1.VolumeBackup }))
+	return fullVolume(replica, data, slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
+		return v.Name == v1alpha1.VolumeBackup
+	}))
 }
 
-// doubtReady turns Ready from True to Unknown because of a full volume: writes succeed only while the files have room inside. Each
-// pass has set Ready from Available before, so the time of the transition comes from the stored conditions.
+// doubtReady turns Ready from True to Unknown because of a full volume: writes succeed only while the
+// files have room inside. Each pass has set Ready from Available before, so the time of the transition
+// comes from the stored conditions.
 func doubtReady(list, before conditions, full cause, now time.Time) {
 	ready := meta.FindStatusCondition(list, v1alpha1.ConditionReady)
 	if !full.holds() || ready == nil || ready.Status != metav1.ConditionTrue {

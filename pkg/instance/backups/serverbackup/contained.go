@@ -23,7 +23,12 @@ type inside struct {
 }
 
 // readInside adds what a contained group has.
-func (s *Saver) readInside(ctx context.Context, session *local.SysadminSession, set *serverset.Set, secrets *serverset.Secrets) (inside, error) {
+func (s *Saver) readInside(
+	ctx context.Context,
+	session *local.SysadminSession,
+	set *serverset.Set,
+	secrets *serverset.Secrets,
+) (inside, error) {
 	c, err := session.Open(ctx)
 	if err != nil {
 		return inside{}, err
@@ -38,13 +43,22 @@ func (s *Saver) readInside(ctx context.Context, session *local.SysadminSession, 
 	}
 	set.Inside = &serverset.Inside{Logins: own.Logins, Messages: own.Messages}
 	secrets.Inside = serverset.InsideSecrets{Hashes: sealed.Hashes, Jobs: sealed.Jobs, MachineKey: key}
-	return inside{conn: c, certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
-		return slices.ContainsFunc(secrets.Certificates, func(has serverset.Certificate) bool { return has.Thumbprint == x.Thumbprint })
-	})}, nil
+	return inside{
+		conn: c,
+		certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
+			return slices.ContainsFunc(secrets.Certificates, func(has serverset.Certificate) bool {
+				return has.Thumbprint == x.Thumbprint
+			})
+		}),
+	}, nil
 }
 
 // export returns the server's certificates and the group's, with their keys. The error names those that it leaves out.
-func (in inside) export(ctx context.Context, server mssql.Conn, certificates []serverset.Certificate) ([]serverset.Certificate, error) {
+func (in inside) export(
+	ctx context.Context,
+	server mssql.Conn,
+	certificates []serverset.Certificate,
+) ([]serverset.Certificate, error) {
 	outer, lacking := serverobjects.ExportCertificates(ctx, server, certificates)
 	inner, lackingInside := serverobjects.ExportCertificates(ctx, in.conn, in.certificates)
 	return append(outer, inner...), errors.Join(lacking, lackingInside)

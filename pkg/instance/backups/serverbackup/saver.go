@@ -64,8 +64,8 @@ type turn struct {
 	digest [sha256.Size]byte
 	// lacking is the error for the certificates that this set does not have.
 	lacking error
-	// key is that of the set, seenAt when the store last had it, and thumbprints are those of its certificates, which are encrypted
-	// for recipient.
+	// key is that of the set, seenAt when the store last had it, and thumbprints are those of its certificates, which
+	// are encrypted for recipient.
 	key         string
 	recipient   string
 	seenAt      time.Duration
@@ -96,7 +96,8 @@ func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint s
 		return nil
 	}
 	if err := s.Save(ctx, own); !saved() {
-		return cmp.Or(err, errors.New("master has no such certificate whose private key its master key protects, or its name begins with kubectl_mssql"))
+		return cmp.Or(err, errors.New("master has no such certificate whose private key its master key protects, "+
+			"or its name begins with kubectl_mssql"))
 	}
 	return nil
 }
@@ -238,6 +239,7 @@ func (s *Saver) describe(set *serverset.Set, policy backup.Policy, before map[st
 	restores := s.deps.Restores()
 	for i := range set.Databases {
 		d := &set.Databases[i]
-		d.Excluded = restores.Has(d.Name) || slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, d.Name) })
+		d.Excluded = restores.Has(d.Name) ||
+			slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, d.Name) })
 	}
 }

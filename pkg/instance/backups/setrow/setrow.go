@@ -1,4 +1,5 @@
-// Package setrow reads the rows that describe a backup set: those of RESTORE HEADERONLY, and those of msdb under the same column names.
+// Package setrow reads the rows that describe a backup set: those of RESTORE HEADERONLY, and those of
+// msdb under the same column names.
 package setrow
 
 import (
@@ -13,20 +14,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// Describe enters a row into a set, except for its times. It reports whether the row is that of a finished backup. The kind is empty
-// for a backup of single files or filegroups.
+// Describe enters a row into a set, except for its times. It reports whether the row is that of a finished backup. The
+// kind is empty for a backup of single files or filegroups.
 func Describe(s *chain.Set, row mssql.Row) (finished bool) {
 	s.Kind = map[int64]chain.Kind{1: chain.Full, 2: chain.Log, 5: chain.Differential}[row.Int("BackupType")]
 	s.Database, s.Family, s.SetGUID = row.Text("DatabaseName"), GUID(row, "FamilyGUID"), GUID(row, "BackupSetGUID")
 	s.FirstLSN, s.LastLSN, s.CheckpointLSN = LSN(row, "FirstLSN"), LSN(row, "LastLSN"), LSN(row, "CheckpointLSN")
-	s.FirstFork, s.LastFork, s.ForkPointLSN = GUID(row, "FirstRecoveryForkID"), GUID(row, "RecoveryForkID"), LSN(row, "ForkPointLSN")
+	s.FirstFork, s.LastFork, s.ForkPointLSN = GUID(row, "FirstRecoveryForkID"), GUID(row, "RecoveryForkID"),
+		LSN(row, "ForkPointLSN")
 	s.CopyOnly, s.BulkLogged, s.Damaged = row.Bool("IsCopyOnly"), row.Bool("HasBulkLoggedData"), row.Bool("IsDamaged")
-	s.RecoveryModel, s.DatabaseVersion, s.RawBytes = row.Text("RecoveryModel"), int(row.Int("DatabaseVersion")), Number(row, "BackupSize")
-	s.Version = fmt.Sprintf("%d.%d.%d", row.Int("SoftwareVersionMajor"), row.Int("SoftwareVersionMinor"), row.Int("SoftwareVersionBuild"))
+	s.RecoveryModel, s.DatabaseVersion, s.RawBytes = row.Text("RecoveryModel"), int(row.Int("DatabaseVersion")),
+		Number(row, "BackupSize")
+	s.Version = fmt.Sprintf(
+		"%d.%d.%d", row.Int("SoftwareVersionMajor"), row.Int("SoftwareVersionMinor"), row.Int("SoftwareVersionBuild"),
+	)
 	if s.Kind == chain.Differential {
 		s.BaseGUID = GUID(row, "DifferentialBaseGUID")
 	}
-	return !s.LastLSN.IsZero() && !slices.Contains([]string{s.Database, s.Family, s.SetGUID, s.FirstFork, s.LastFork}, "")
+	return !s.LastLSN.IsZero() &&
+		!slices.Contains([]string{s.Database, s.Family, s.SetGUID, s.FirstFork, s.LastFork}, "")
 }
 
 // LSN reads a decimal LSN. NULL is zero, and so is the highest value, which SQL Server shows for none.

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/cgroup"
 )
 
-// Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can have less memory than
-// the spec says: the pod may be older, or an autoscaler may have set its limit. sqlservr does not see every limit itself.
+// Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can
+// have less memory than the spec says: the pod may be older, or an autoscaler may have set its limit.
+// sqlservr does not see every limit itself.
 func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 	limit, ok := cgroup.MemoryLimit(read)
 	if !ok {
@@ -27,8 +28,8 @@ func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 // limitSetting is the setting of mssql.conf with which a user overrides the derived limit.
 const limitSetting = "memory.memorylimitmb"
 
-// DropExcessive removes a user's memory limit that exceeds the container's, and returns a problem that says so. With such a
-// limit the kernel would kill each primary once its cache is full.
+// DropExcessive removes a user's memory limit that exceeds the container's, and returns a problem that says so. With
+// such a limit the kernel would kill each primary once its cache is full.
 func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
 	text, set := c.MSSQLConf[limitSetting]
 	limit, limited := cgroup.MemoryLimit(read)
@@ -38,8 +39,11 @@ func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.C
 	}
 	c.MSSQLConf = maps.Clone(c.MSSQLConf)
 	delete(c.MSSQLConf, limitSetting)
-	return c, []string{fmt.Sprintf("mssqlConf: %s %d is ignored: the container has only %d MB, and the server would be killed for using more. "+
-		"Raise the memory limit in spec.resources, or remove the setting", limitSetting, wanted, limit>>20)}
+	return c, []string{
+		fmt.Sprintf("mssqlConf: %s %d is ignored: the container has only %d MB, and the server would be killed "+
+			"for using more. "+
+			"Raise the memory limit in spec.resources, or remove the setting", limitSetting, wanted, limit>>20),
+	}
 }
 
 // OfProcess returns the effective memory.memorylimitmb of sqlservr in megabytes, or 0 if there is none.
@@ -55,8 +59,8 @@ func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
 // noMaxMemory is the default of max server memory, which means unlimited.
 const noMaxMemory = 1<<31 - 1
 
-// MaxServerMemory returns the value to set, in megabytes. now is the current value and ours the last one that the instance
-// manager set; a value that a person has set stays.
+// MaxServerMemory returns the value to set, in megabytes. now is the current value and ours the last one that the
+// instance manager set; a value that a person has set stays.
 func MaxServerMemory(now, ours, limit int64) int64 {
 	switch {
 	case now != noMaxMemory && now != ours:

@@ -15,14 +15,18 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 		wanted int64
 		want   int64
 	}{
-		"the pod is of the present spec":      {files: map[string]string{v2: "4294967296\n"}, wanted: 3276, want: 3276},
-		"the pod is older, and has less":      {files: map[string]string{v2: "2147483648\n"}, wanted: 3276, want: 1638},
-		"the pod is older, and has more":      {files: map[string]string{v2: "8589934592\n"}, wanted: 3276, want: 3276},
-		"no limit":                            {files: map[string]string{v2: "max\n"}, wanted: 3276, want: 3276},
-		"a limit that is not of the spec":     {files: map[string]string{v2: "2147483648\n"}, wanted: 0, want: 1638},
-		"no limit at all":                     {files: map[string]string{v2: "max\n"}, wanted: 0, want: 0},
-		"cgroup v1":                           {files: map[string]string{v1: "2147483648\n"}, wanted: 3276, want: 1638},
-		"cgroup v1 without a limit":           {files: map[string]string{v1: "9223372036854771712\n"}, wanted: 3276, want: 3276},
+		"the pod is of the present spec":  {files: map[string]string{v2: "4294967296\n"}, wanted: 3276, want: 3276},
+		"the pod is older, and has less":  {files: map[string]string{v2: "2147483648\n"}, wanted: 3276, want: 1638},
+		"the pod is older, and has more":  {files: map[string]string{v2: "8589934592\n"}, wanted: 3276, want: 3276},
+		"no limit":                        {files: map[string]string{v2: "max\n"}, wanted: 3276, want: 3276},
+		"a limit that is not of the spec": {files: map[string]string{v2: "2147483648\n"}, wanted: 0, want: 1638},
+		"no limit at all":                 {files: map[string]string{v2: "max\n"}, wanted: 0, want: 0},
+		"cgroup v1":                       {files: map[string]string{v1: "2147483648\n"}, wanted: 3276, want: 1638},
+		"cgroup v1 without a limit": {
+			files:  map[string]string{v1: "9223372036854771712\n"},
+			wanted: 3276,
+			want:   3276,
+		},
 		"no cgroup":                           {files: nil, wanted: 3276, want: 3276},
 		"what cannot be read is no limit":     {files: map[string]string{v2: "many\n"}, wanted: 3276, want: 3276},
 		"a limit that leaves nothing is none": {files: map[string]string{v2: "1048576\n"}, wanted: 3276, want: 3276},
@@ -84,7 +88,9 @@ func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 		if told := len(problems) > 0; told != tt.told {
 			t.Errorf("%s: problems %q", name, problems)
 		}
-		if _, set := kept.MSSQLConf[limitSetting]; set == tt.told || kept.MSSQLConf["sqlagent.enabled"] != "true" || c.MSSQLConf[limitSetting] != tt.value {
+		if _, set := kept.MSSQLConf[limitSetting]; set == tt.told ||
+			kept.MSSQLConf["sqlagent.enabled"] != "true" ||
+			c.MSSQLConf[limitSetting] != tt.value {
 			t.Errorf("%s: settings %v of %v", name, kept.MSSQLConf, c.MSSQLConf)
 		}
 		if got := OfProcess(c, tt.read); got != tt.limit {

@@ -24,7 +24,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ControlPlane is the part of the Kubernetes ControlPlane that an instance manager uses: its Lease, and the annotations of its custom resource.
+// ControlPlane is the part of the Kubernetes ControlPlane that an instance manager uses: its Lease, and the annotations
+// of its custom resource.
 // The pod's ServiceAccount can only get and update that Lease and get that resource, both by name.
 type ControlPlane interface {
 	// ReadLease reads the Lease without a cache. It returns nil and no error if the Lease does not exist.
@@ -64,7 +65,8 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 	return rc, nil
 }
 
-// NewControlPlane returns a client for the ControlPlane server. It sends no request, so the instance manager can start while the ControlPlane server is down.
+// NewControlPlane returns a client for the ControlPlane server. It sends no request, so the instance manager can start
+// while the ControlPlane server is down.
 func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
@@ -109,7 +111,9 @@ func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*co
 func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
 	leases := state.Leases{Reader: k.client, Writer: k.client}
 	owner := state.Owner{
-		Key: ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, UID: k.cfg.UID, Lease: k.cfg.Timing.L.Duration,
+		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
+		UID:   k.cfg.UID,
+		Lease: k.cfg.Timing.L.Duration,
 	}
 	return leases.Swap(ctx, owner, before, next, false)
 }

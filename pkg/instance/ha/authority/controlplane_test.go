@@ -31,9 +31,13 @@ func TestControlPlane_PassesByTheProxyOfThePod(t *testing.T) {
 		return
 	}
 	for name, tc := range map[string]struct{ server, proxy, want string }{
-		"over TLS":                        {server: "https://api.test:6443", want: "api.test:6443"},
-		"without TLS":                     {server: "http://api.test:8080", want: "api.test:8080"},
-		"a proxy of the kubeconfig's own": {server: "https://api.test:6443", proxy: "http://own.test:3129", want: "own.test:3129"},
+		"over TLS":    {server: "https://api.test:6443", want: "api.test:6443"},
+		"without TLS": {server: "http://api.test:8080", want: "api.test:8080"},
+		"a proxy of the kubeconfig's own": {
+			server: "https://api.test:6443",
+			proxy:  "http://own.test:3129",
+			want:   "own.test:3129",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "kubeconfig")

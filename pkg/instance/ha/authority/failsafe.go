@@ -44,7 +44,8 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 	problem := error(nil)
 	if !proven {
 		result = "error"
-		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s", lease.Counted(ask, answers), need, refusals(answers))
+		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s",
+			lease.Counted(ask, answers), need, refusals(answers))
 	}
 	g.counters.failsafeRounds.WithLabelValues(result).Inc()
 	g.LogOnce("failsafe", problem)
@@ -79,7 +80,11 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 		wg.Go(func() {
 			peer := g.Peer(name)
 			a, err := g.Peers.Failsafe(ctx, peer, managerapi.FailsafeRequest{
-				AGUID: q.AGUID, GroupID: q.GroupID, Epoch: q.Epoch, Holder: q.Holder, Lag: q.Lag,
+				AGUID:   q.AGUID,
+				GroupID: q.GroupID,
+				Epoch:   q.Epoch,
+				Holder:  q.Holder,
+				Lag:     q.Lag,
 			})
 			answers[i] = lease.Answer{Replica: name, OK: err == nil && a.Granted, Why: a.Reason}
 			if err != nil {
@@ -96,8 +101,8 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 // tellTimeout limits each call that tellPeers makes.
 const tellTimeout = 5 * time.Second
 
-// tellPeers sends the highest epoch, rule number and swap count to the other instance managers in the background (R4). That
-// makes them refuse older holders sooner; they read what they miss in the Lease.
+// tellPeers sends the highest epoch, rule number and swap count to the other instance managers in the background (R4).
+// That makes them refuse older holders sooner; they read what they miss in the Lease.
 func (g *Guard) tellPeers(s lease.State) {
 	t := s.Tell()
 	for _, r := range g.Replicas() {
@@ -107,7 +112,13 @@ func (g *Guard) tellPeers(s lease.State) {
 		go func() {
 			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 			defer cancel()
-			err := g.Peers.Tell(ctx, g.Peer(r.Name), managerapi.Seen{AGUID: t.AGUID, Epoch: t.Epoch, Rule: t.Rule, Swaps: t.Swaps, Holder: t.Holder})
+			err := g.Peers.Tell(ctx, g.Peer(r.Name), managerapi.Seen{
+				AGUID:  t.AGUID,
+				Epoch:  t.Epoch,
+				Rule:   t.Rule,
+				Swaps:  t.Swaps,
+				Holder: t.Holder,
+			})
 			if err != nil {
 				g.Log.Debug("Cannot inform another instance manager", "replica", r.Name, "err", err.Error())
 			}
@@ -115,8 +126,8 @@ func (g *Guard) tellPeers(s lease.State) {
 	}
 }
 
-// Seal promises not to support an older primary (R22). The promise is on the disk before Seal returns; with an error, none
-// was given.
+// Seal promises not to support an older primary (R22). The promise is on the disk before Seal returns;
+// with an error, none was given.
 func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
 	_, err := g.store.strictly(func(s lease.State) lease.State {

@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Guard decides whether this server may write. It is the only part of a run, besides the supervisor, that can have sqlservr killed.
+// Guard decides whether this server may write. It is the only part of a run, besides the supervisor, that
+// can have sqlservr killed.
 type Guard struct {
 	*local.Server
 	store *store
@@ -28,7 +29,13 @@ type Guard struct {
 
 // NewGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func NewGuard(server *local.Server, api ControlPlane, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *Guard {
+func NewGuard(
+	server *local.Server,
+	api ControlPlane,
+	first lease.State,
+	file *volume.StateFile,
+	kill func(*exit.Error),
+) *Guard {
 	return &Guard{Server: server, store: newStore(first, file), api: api, kill: kill, counters: newCounters()}
 }
 
@@ -40,7 +47,9 @@ func (g *Guard) Flush() error { return g.store.flush() }
 
 // Collectors returns the guard's counters, for the caller to register.
 func (g *Guard) Collectors() []prometheus.Collector {
-	return []prometheus.Collector{g.counters.leaseCalls, g.counters.writeLeaseRenewals, g.counters.failsafeRounds, g.counters.failsafeAnswers}
+	return []prometheus.Collector{
+		g.counters.leaseCalls, g.counters.writeLeaseRenewals, g.counters.failsafeRounds, g.counters.failsafeAnswers,
+	}
 }
 
 // counters holds the guard's Prometheus counters, which docs/internals/instance-manager.md lists.
@@ -56,9 +65,13 @@ func newCounters() *counters {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	return &counters{
-		leaseCalls:         counter("mssql_lease_calls_total", "Requests to the API server for the Lease, by verb and result.", "verb", "result"),
-		writeLeaseRenewals: counter("mssql_write_lease_renewals_total", "Renewals of SQL Server's write lease, by result.", "result"),
-		failsafeRounds:     counter("mssql_failsafe_rounds_total", "Rounds in which other instance managers were asked to confirm this primary, by result.", "result"),
-		failsafeAnswers:    counter("mssql_failsafe_answers_total", "Responses to other instance managers that asked for a confirmation, by result.", "result"),
+		leaseCalls: counter("mssql_lease_calls_total",
+			"Requests to the API server for the Lease, by verb and result.", "verb", "result"),
+		writeLeaseRenewals: counter("mssql_write_lease_renewals_total",
+			"Renewals of SQL Server's write lease, by result.", "result"),
+		failsafeRounds: counter("mssql_failsafe_rounds_total",
+			"Rounds in which other instance managers were asked to confirm this primary, by result.", "result"),
+		failsafeAnswers: counter("mssql_failsafe_answers_total",
+			"Responses to other instance managers that asked for a confirmation, by result.", "result"),
 	}
 }

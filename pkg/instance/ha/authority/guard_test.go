@@ -30,7 +30,9 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first := lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), files.State.Get().Authority)
+		first := lease.NewState(
+			server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), files.State.Get().Authority,
+		)
 		g := NewGuard(server, nil, first, files.State, func(e *exit.Error) { t.Errorf("killed: %v", e) })
 		answered := make(chan time.Time, 1)
 		asked := time.Now()

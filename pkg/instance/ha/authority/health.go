@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// HealthLoop runs sp_server_diagnostics on its own session and counts consecutive failures. It has a primary killed after
-// too many (R7), because a hung process would otherwise keep the role forever.
+// HealthLoop runs sp_server_diagnostics on its own session and counts consecutive failures. It has a primary killed
+// after too many (R7), because a hung process would otherwise keep the role forever.
 func (g *Guard) HealthLoop(ctx context.Context) {
 	s := g.NewSession()
 	defer s.Close()
@@ -43,7 +43,8 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		case !lease.DiagnosticsBad(d, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
 		case local.IsShutOut(err), err != nil && g.View.Snapshot().AdminAt > asked:
-			// The server responds, but refuses this login or has a free worker thread only for the administrator connection.
+			// The server responds, but refuses this login or has a free worker thread only for the
+			// administrator connection.
 		default:
 			failures++
 		}
@@ -73,15 +74,16 @@ func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics,
 	return d, err
 }
 
-// These are column positions in the result of sp_server_diagnostics. The column names can differ, but their order does not.
+// These are column positions in the result of sp_server_diagnostics. The column names can differ, but
+// their order does not.
 const (
 	diagnosticsType      = 1
 	diagnosticsComponent = 2
 	diagnosticsState     = 3
 )
 
-// parseDiagnostics returns the states of the components system, resource and query_processing. If one is missing, it returns an
-// error instead of reporting that component as failed.
+// parseDiagnostics returns the states of the components system, resource and query_processing. If one is missing, it
+// returns an error instead of reporting that component as failed.
 func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 	var d ag.Diagnostics
 	found := 0
@@ -161,8 +163,11 @@ func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 		tooMany = 0
 	}
 	verdict := g.State().Kill(lease.KillInput{
-		Now: now, Server: server, Diagnostics: &d,
-		BadDiagnostics: failures, MaxBadDiagnostics: tooMany,
+		Now:               now,
+		Server:            server,
+		Diagnostics:       &d,
+		BadDiagnostics:    failures,
+		MaxBadDiagnostics: tooMany,
 	})
 	if verdict.OK {
 		g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: %s", verdict.Why))

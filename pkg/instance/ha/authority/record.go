@@ -68,8 +68,8 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	return nil
 }
 
-// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. With proof of authority it
-// only reports that; without, it takes the group offline.
+// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. With proof of
+// authority it only reports that; without, it takes the group offline.
 func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
 	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })
@@ -78,7 +78,9 @@ func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading loca
 		g.LogOnce("configuration commit", nil)
 		return nil
 	case lease.PendingCondition:
-		g.LogOnce("configuration commit", errors.New("commits are blocked: a configuration change has been waiting for a quorum for more than a minute"))
+		g.LogOnce("configuration commit", errors.New(
+			"commits are blocked: a configuration change has been waiting for a quorum for more than a minute",
+		))
 		return nil
 	case lease.PendingTakeOffline:
 	}
@@ -89,7 +91,12 @@ func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading loca
 	t := g.Timing()
 	ctx, cancel := context.WithTimeout(ctx, t.Q)
 	defer cancel()
-	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it holds the Lease", "pending", reading.Pending.String())
-	guard := tsql.Guard{Group: g.Config.Group, Roles: []ag.Role{ag.RolePrimary}, Until: reading.Expiry(g.Clock.Now().Mono, t.Q)}
+	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it "+
+		"holds the Lease", "pending", reading.Pending.String())
+	guard := tsql.Guard{
+		Group: g.Config.Group,
+		Roles: []ag.Role{ag.RolePrimary},
+		Until: reading.Expiry(g.Clock.Now().Mono, t.Q),
+	}
 	return mssql.ExecGuarded(ctx, c, tsql.Offline(guard))
 }

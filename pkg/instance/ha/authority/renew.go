@@ -44,12 +44,12 @@ func (g *Guard) LeaseRounds(ctx context.Context) {
 	}
 }
 
-// quickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long outage
-// they only add load.
+// quickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long
+// outage they only add load.
 const quickRetries = 10
 
-// leaseTick renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done is
-// false if the caller should retry at once.
+// leaseTick renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done
+// is false if the caller should retry at once.
 func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	v := g.View.Snapshot()
 	verdict := g.State().MayRenewLease(v.ForLease())
@@ -61,7 +61,8 @@ func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 			g.apiAnswered("renew")
 			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeers(ctx)
 		case apierrors.IsConflict(err) || apierrors.IsNotFound(err):
-			// A conflict is no failure: read the changed record now, and renew at once in the next round if this run still may.
+			// A conflict is no failure: read the changed record now, and renew at once in the next round
+			// if this run still may.
 			newest, _ = g.readTick(ctx, newest)
 			return newest, false
 		}
@@ -114,7 +115,11 @@ func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	return g.api.ReadLease(ctx)
 }
 
-func (g *Guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, sent lease.Instant) (*coordinationv1.Lease, error) {
+func (g *Guard) renewLease(
+	ctx context.Context,
+	newest *coordinationv1.Lease,
+	sent lease.Instant,
+) (*coordinationv1.Lease, error) {
 	l := newest.DeepCopy()
 	if err := state.Renew(l, g.Run, sent.Wall); err != nil {
 		return nil, err
@@ -144,8 +149,8 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 		}
 		s, standing = s.Learn(a, sent)
 		if s.GrantedEpoch != before.GrantedEpoch && v.LastRole != ag.RolePrimary {
-			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response during its promotion
-			// is killed.
+			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response
+			// during its promotion is killed.
 			s.WriteLease = lease.WriteLease{}
 		}
 		return s
@@ -167,7 +172,9 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 	case before.GrantedEpoch != after.GrantedEpoch:
 		g.Log.Info("This server no longer holds the Lease", "epoch", before.GrantedEpoch)
 	}
-	news := before.Persisted.Epoch != after.Persisted.Epoch || before.Persisted.Rule != after.Persisted.Rule || before.Persisted.Swaps != after.Persisted.Swaps
+	news := before.Persisted.Epoch != after.Persisted.Epoch ||
+		before.Persisted.Rule != after.Persisted.Rule ||
+		before.Persisted.Swaps != after.Persisted.Swaps
 	if news && after.GrantedEpoch > 0 {
 		g.tellPeers(after)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// store holds the lease.State of this run, and every change goes through it. Disk writes never block readers, because both
-// renewal loops need the state all the time.
+// store holds the lease.State of this run, and every change goes through it. Disk writes never block readers, because
+// both renewal loops need the state all the time.
 type store struct {
 	// writing serializes disk writes. It must be locked before mu.
 	writing sync.Mutex
@@ -38,8 +38,8 @@ func (a *store) get() lease.State {
 	return a.state
 }
 
-// strictly applies a change that is a promise to others. The change is on the disk before it is visible; if the write fails,
-// nothing changes.
+// strictly applies a change that is a promise to others. The change is on the disk before it is visible; if the write
+// fails, nothing changes.
 func (a *store) strictly(change func(lease.State) lease.State) (lease.State, error) {
 	a.writing.Lock()
 	defer a.writing.Unlock()
@@ -67,8 +67,8 @@ func (a *store) enter(change func(lease.State) lease.State) (next lease.State, d
 	return next, done
 }
 
-// learn applies a change at once and writes it in the background, so that a full or stalled volume neither hides new facts
-// nor delays a renewal. The error is that of the last background write; the next change tries again.
+// learn applies a change at once and writes it in the background, so that a full or stalled volume neither hides new
+// facts nor delays a renewal. The error is that of the last background write; the next change tries again.
 func (a *store) learn(change func(lease.State) lease.State) (lease.State, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

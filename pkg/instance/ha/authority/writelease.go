@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// WriteLeaseRounds reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write lease,
-// until ctx ends.
+// WriteLeaseRounds reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write
+// lease, until ctx ends.
 func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	s := g.NewLeaseSession(g.suspect)
 	defer s.Close()
@@ -48,8 +48,8 @@ func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	}
 }
 
-// writeLeaseTick runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill rules, and
-// only then renews the write lease.
+// writeLeaseTick runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill
+// rules, and only then renews the write lease.
 func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.compareClocks()
 	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
@@ -82,8 +82,8 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	return errors.Join(g.renewWriteLease(ctx, s, reading), g.endWaitingFailover(ctx, s, reading))
 }
 
-// latestStepDown is the timeout for taking the group offline when the deadline has already passed, as after a pause of the
-// machine.
+// latestStepDown is the timeout for taking the group offline when the deadline has already passed, as
+// after a pause of the machine.
 const latestStepDown = time.Second
 
 // stepDown takes the group offline when the authority to write is no longer proven, and returns the server's state
@@ -105,7 +105,11 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	if err != nil {
 		return reading, err
 	}
-	guard := tsql.Guard{Group: g.Config.Group, Roles: []ag.Role{ag.RolePrimary}, Until: reading.Expiry(now, g.Timing().Q)}
+	guard := tsql.Guard{
+		Group: g.Config.Group,
+		Roles: []ag.Role{ag.RolePrimary},
+		Until: reading.Expiry(now, g.Timing().Q),
+	}
 	if reading.FailoverPending {
 		guard.Roles = append(guard.Roles, ag.RoleResolving)
 	}
@@ -139,9 +143,9 @@ func (g *Guard) change(f func(lease.State) lease.State) {
 	g.LogOnce("memory", err)
 }
 
-// suspect returns the server as the kill rules must see it. A server that does not respond while this run holds the Lease
-// counts as PRIMARY: it may have been promoted since its last response, and no other replica can take over while the Lease
-// is renewed.
+// suspect returns the server as the kill rules must see it. A server that does not respond while this run holds the
+// Lease counts as PRIMARY: it may have been promoted since its last response, and no other replica can take over while
+// the Lease is renewed.
 func (g *Guard) suspect(v local.Facts) lease.Server {
 	server := v.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
@@ -162,8 +166,8 @@ func (g *Guard) judge(reading *local.State) {
 		g.change(func(s lease.State) lease.State {
 			s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
 			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(reading.LeaseTicks)
-			// The server's report overrides the recorded state, because the batch that promoted the server also renewed the
-			// write lease, without this instance manager.
+			// The server's report overrides the recorded state, because the batch that promoted the server also renewed
+			// the write lease, without this instance manager.
 			switch {
 			case in.Remaining == 0 || reading.Role != ag.RolePrimary || s.JumpUnchecked:
 				return s
@@ -180,8 +184,8 @@ func (g *Guard) judge(reading *local.State) {
 	}
 	if !in.RemainingKnown {
 		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
-			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that case,
-			// the first renewal reveals whether it lasts too long.
+			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that
+			// case, the first renewal reveals whether it lasts too long.
 			g.change(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
 		}
 		return
@@ -229,7 +233,8 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		}
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseNotEnabled):
 		g.View.Update(func(v *local.View) { v.NoWriteLease = true })
-		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): a failover needs proof that this primary stopped"))
+		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): "+
+			"a failover needs proof that this primary stopped"))
 		return nil
 	}
 	result := "ok"

@@ -19,13 +19,13 @@ const (
 	readEvery = 2 * time.Second
 	// readTimeout limits a reading, with its login.
 	readTimeout = 10 * time.Second
-	// slowPause times the duration of a slow reading is the pause after it. The group does not rest meanwhile, so the operator
-	// sends the same batch, and a server that is already overloaded must not get it twice.
+	// slowPause times the duration of a slow reading is the pause after it. The group does not rest meanwhile, so the
+	// operator sends the same batch, and a server that is already overloaded must not get it twice.
 	slowPause = 4
 )
 
-// Watcher reads what a pass of the operator reads, and compares it in the same way. It has a session and a loop of its own,
-// so that a locked catalog never delays the write lease. A nil Watcher counts nothing.
+// Watcher reads what a pass of the operator reads, and compares it in the same way. It has a session and a loop of its
+// own, so that a locked catalog never delays the write lease. A nil Watcher counts nothing.
 type Watcher struct {
 	*local.Server
 	status  func() ag.Manager
@@ -36,14 +36,19 @@ type Watcher struct {
 	last  *observe.Stable
 }
 
-// New returns a watcher whose loop the caller starts. status returns the instance manager's status without the number. The
-// result is nil for a standalone server, and for a group whose timing asks for fewer readings.
+// New returns a watcher whose loop the caller starts. status returns the instance manager's status without the number.
+// The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
 func New(server *local.Server, status func() ag.Manager) *Watcher {
 	if server.Config.Group == "" || server.Timing().Renew > readEvery {
 		return nil
 	}
 	now := func() time.Duration { return server.Clock.Now().Mono }
-	return &Watcher{Server: server, status: status, counter: managerapi.NewCounter(server.Run.Nonce, now), batch: tsql.Observe(server.Config.Group)}
+	return &Watcher{
+		Server:  server,
+		status:  status,
+		counter: managerapi.NewCounter(server.Run.Nonce, now),
+		batch:   tsql.Observe(server.Config.Group),
+	}
 }
 
 // Now returns the number without waiting.
@@ -104,7 +109,8 @@ func (w *Watcher) read(ctx context.Context, s *local.Session) *observe.Stable {
 	if err == nil {
 		return &seen
 	}
-	if mssql.AsError(err).Kind != ag.ErrMsg { // after an error of the server the session is fine, and a login is expensive
+	// after an error of the server the session is fine, and a login is expensive
+	if mssql.AsError(err).Kind != ag.ErrMsg {
 		s.Close()
 	}
 	return nil

@@ -43,7 +43,11 @@ func (r *replica) Query(ctx context.Context, _ string) ([]mssql.Result, error) {
 		r.readings++
 		hangs, broken, refuses = r.hangs, r.broken, r.refuses
 		results[0] = mssqltest.Table([]string{tsql.ServerTimeColumn}, []any{time.Now()})
-		results[1] = mssqltest.Table([]string{"role", "sequence_number", "lease_ticks"}, []any{int64(1), r.sequence, 9000 + r.readings})
+		results[1] = mssqltest.Table([]string{"role", "sequence_number", "lease_ticks"}, []any{
+			int64(1),
+			r.sequence,
+			9000 + r.readings,
+		})
 	})
 	if refuses {
 		return nil, &ag.Error{Kind: ag.ErrMsg, Number: 297, Message: "no permission"}

@@ -22,9 +22,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// A secondary that stops cleanly keeps its session with the primary until it exits, and every commit waits for it for up to 10
-// s. A synchronous secondary therefore steps aside first: the primary's Keeper stops requiring it for commits, and then the
-// secondary suspends its databases. These constants time that procedure.
+// A secondary that stops cleanly keeps its session with the primary until it exits, and every commit waits for it for
+// up to 10 s. A synchronous secondary therefore steps aside first: the primary's Keeper stops requiring it for commits,
+// and then the secondary suspends its databases. These constants time that procedure.
 
 const (
 	// AsidePatience is the longest time for which stepping aside delays a stop.
@@ -34,14 +34,15 @@ const (
 	// asideUnseen is how long after its last request a replica that still reads as synchronized is taken to be back.
 	// Had it stopped, the primary would have noticed within the session timeout of 10 s.
 	asideUnseen = 12 * time.Second
-	// leaveUnseen is the same for a replica that leaves. Its mode changes right after its last request, unless that was called off.
+	// leaveUnseen is the same for a replica that leaves. Its mode changes right after its last request,
+	// unless that was called off.
 	leaveUnseen = 8 * time.Second
 	// AsideEvery is the interval at which a request to step aside is repeated.
 	AsideEvery = 100 * time.Millisecond
 )
 
-// patience replaces AsidePatience where no stop is waiting. A request can need four readings of the databases: one in progress,
-// one each before and after the rule is lowered, and the secondary's own.
+// patience replaces AsidePatience where no stop is waiting. A request can need four readings of the databases: one in
+// progress, one each before and after the rule is lowered, and the secondary's own.
 func (keeper *Keeper) patience() time.Duration {
 	return AsidePatience + 4*keeper.View.Snapshot().Local.Slow
 }
@@ -93,8 +94,8 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	return r.answer
 }
 
-// names returns the replicas with a current request, and those of them that leave the group. waiting is true if a request
-// has no answer yet.
+// names returns the replicas with a current request, and those of them that leave the group. waiting is true if a
+// request has no answer yet.
 func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -125,7 +126,8 @@ func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 	}
 }
 
-// returned removes the requests of replicas that have completed their stop, or do not leave after all, and are synchronized.
+// returned removes the requests of replicas that have completed their stop, or do not leave after all,
+// and are synchronized.
 // Until then, the number of required secondaries may be 0, which rules out a failover.
 func (a *asides) returned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
@@ -141,7 +143,8 @@ func (a *asides) returned(synchronized []string, now time.Duration) {
 	}
 }
 
-// left removes the requests to leave of replicas that are no longer synchronous, so that they count at once if they return.
+// left removes the requests to leave of replicas that are no longer synchronous, so that they count at
+// once if they return.
 func (a *asides) left(configured []ag.ConfiguredReplica) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -171,8 +174,8 @@ func (a *asides) forget() {
 	clear(a.by)
 }
 
-// LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the request until the
-// answer is final.
+// LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the
+// request until the answer is final.
 func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
@@ -184,14 +187,16 @@ func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	return keeper.asides.ask(t, keeper.Clock.Now().Mono)
 }
 
-// countReturned makes secondaries count for commits again after their stop. It does nothing while a database is joining.
+// countReturned makes secondaries count for commits again after their stop. It does nothing while a
+// database is joining.
 func (keeper *Keeper) countReturned(synchronized []string) {
 	if !keeper.joining.any() {
 		keeper.asides.returned(synchronized, keeper.Clock.Now().Mono)
 	}
 }
 
-// expectsRelief reports whether the controller can make a connected replica synchronous in the place of one that is about to stop.
+// expectsRelief reports whether the controller can make a connected replica synchronous in the place of
+// one that is about to stop.
 // That change needs the vote of the one that stops, so it gets no refusal, and waits for AsidePatience at most.
 func (keeper *Keeper) expectsRelief(seen lease.RuleSeen) bool {
 	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.any() {
@@ -200,14 +205,22 @@ func (keeper *Keeper) expectsRelief(seen lease.RuleSeen) bool {
 	return slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool {
 		is := func(server string) bool { return strings.EqualFold(server, r.Name) }
 		return r.Mode == ag.ModeSynchronous && !slices.ContainsFunc(seen.Disconnected, is) &&
-			slices.ContainsFunc(seen.Configured, func(c ag.ConfiguredReplica) bool { return is(c.Server) && c.Mode == ag.ModeAsynchronous })
+			slices.ContainsFunc(seen.Configured, func(c ag.ConfiguredReplica) bool {
+				return is(c.Server) && c.Mode == ag.ModeAsynchronous
+			})
 	})
 }
 
 // synchronousSecondary reports whether commits on the primary wait for this server.
 func (keeper *Keeper) synchronousSecondary(v local.Facts) bool {
-	return keeper.HasLease() && v.Alive && v.LocalKnown && v.Local.Role == ag.RoleSecondary && len(v.Local.Following) > 0 &&
-		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool { return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous })
+	return keeper.HasLease() &&
+		v.Alive &&
+		v.LocalKnown &&
+		v.Local.Role == ag.RoleSecondary &&
+		len(v.Local.Following) > 0 &&
+		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool {
+			return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous
+		})
 }
 
 // BeginAside steps aside in the background, once for each start of the server. NeedsAside reports when the stop can
@@ -225,7 +238,10 @@ func (keeper *Keeper) BeginAside(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), AsidePatience)
 		defer cancel()
 		if err := keeper.stepAside(ctx); err != nil {
-			keeper.Log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
+			keeper.Log.Warn(
+				"This secondary stops while the primary still waits for it: commits may be blocked for some seconds",
+				"err", err.Error(),
+			)
 		}
 	}()
 }
@@ -245,8 +261,11 @@ func (keeper *Keeper) stepAside(ctx context.Context) error {
 		return nil
 	}
 	t := ag.Task{
-		ID: "step-aside/" + keeper.Run.Nonce, Kind: ag.TaskStepAside, AGUID: keeper.Config.UID,
-		Epoch: keeper.authority.State().Persisted.Epoch, Aside: &ag.AsideTask{Replica: keeper.Identity.Pod},
+		ID:    "step-aside/" + keeper.Run.Nonce,
+		Kind:  ag.TaskStepAside,
+		AGUID: keeper.Config.UID,
+		Epoch: keeper.authority.State().Persisted.Epoch,
+		Aside: &ag.AsideTask{Replica: keeper.Identity.Pod},
 	}
 	for {
 		a, err := keeper.Peers.Task(ctx, primary, t)
@@ -264,8 +283,8 @@ func (keeper *Keeper) stepAside(ctx context.Context) error {
 	}
 }
 
-// suspendOwn suspends the local secondary databases. It stores their names first; otherwise they would look suspended by a
-// person and stay so.
+// suspendOwn suspends the local secondary databases. It stores their names first; otherwise they would look suspended
+// by a person and stay so.
 func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
 	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
@@ -289,15 +308,20 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 	return nil
 }
 
-// ResumeRounds resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server that was
-// promoted in the meantime, because a primary sends no transaction log for a suspended database.
+// ResumeRounds resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server
+// that was promoted in the meantime, because a primary sends no transaction log for a suspended database.
 func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
 	for keeper.Pause(ctx, keeper.Timing().Renew) {
 		v := keeper.View.Snapshot()
 		inRole := v.LocalKnown && (v.Local.Role == ag.RoleSecondary || v.Local.Role == ag.RolePrimary)
-		if len(keeper.Objects.Get().Suspended) == 0 || keeper.SteppingAside() || keeper.reconnecting.Load() || !v.Accepted || v.Phase != local.PhaseRunning || !inRole {
+		if len(keeper.Objects.Get().Suspended) == 0 ||
+			keeper.SteppingAside() ||
+			keeper.reconnecting.Load() ||
+			!v.Accepted ||
+			v.Phase != local.PhaseRunning ||
+			!inRole {
 			s.Close()
 			continue
 		}
@@ -309,8 +333,8 @@ func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	}
 }
 
-// resumeOwn resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the operator,
-// which finds the names in the status.
+// resumeOwn resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the
+// operator, which finds the names in the status.
 func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
@@ -354,7 +378,9 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	}
 	if len(over) > 0 {
 		errs = append(errs, keeper.Objects.Update(func(o *volume.Objects) {
-			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool { return slices.Contains(over, name) })
+			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool {
+				return slices.Contains(over, name)
+			})
 		}))
 		keeper.Log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
 	}

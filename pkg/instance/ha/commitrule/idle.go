@@ -25,9 +25,9 @@ func (keeper *Keeper) WakeRounds(ctx context.Context) {
 	}
 }
 
-// wakeIdle runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING. That
-// state ends only with new log, and prevents a promotion. It runs as sysadmin, because the operator's login may have no user
-// in the database.
+// wakeIdle runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING.
+// That state ends only with new log, and prevents a promotion. It runs as sysadmin, because the operator's login may
+// have no user in the database.
 func (keeper *Keeper) wakeIdle(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil

@@ -40,8 +40,8 @@ func (a *joiningCount) leave(over func()) {
 // aloneAgain is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
 const aloneAgain = AsideFor / 3
 
-// WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires secondaries
-// it does nothing, and the joining database is unavailable meanwhile.
+// WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires
+// secondaries it does nothing, and the joining database is unavailable meanwhile.
 func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err error) {
 	var others []string
 	for _, r := range keeper.Replicas() {
@@ -60,7 +60,10 @@ func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err 
 			case ag.TaskRunning:
 				running = true
 			case ag.TaskRefused:
-				return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "commits cannot go on without the secondaries now: " + a.Error.Message}
+				return false, &ag.Error{
+					Kind:    ag.ErrUnreachable,
+					Message: "commits cannot go on without the secondaries now: " + a.Error.Message,
+				}
 			case ag.TaskDone, ag.TaskFailed:
 			}
 		}
@@ -79,7 +82,10 @@ func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err 
 		}
 		if !local.Sleep(waiting, AsideEvery) {
 			leave()
-			return func() {}, &ag.Error{Kind: ag.ErrUnreachable, Message: "commits do not go on without the secondaries yet"}
+			return func() {}, &ag.Error{
+				Kind:    ag.ErrUnreachable,
+				Message: "commits do not go on without the secondaries yet",
+			}
 		}
 	}
 	ctx, stop := context.WithCancel(ctx)

@@ -16,23 +16,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// briskKeeping is the keeper's interval during a promotion and until the commit rule is met or lowered, because commits are
-// blocked until then.
+// briskKeeping is the keeper's interval during a promotion and until the commit rule is met or lowered, because commits
+// are blocked until then.
 const briskKeeping = 250 * time.Millisecond
 
-// ruleLoop maintains the commit rule while this run holds the Lease and its server is PRIMARY (safety rules R14 to R19), so
-// that the primary does not depend on the controller.
+// ruleLoop maintains the commit rule while this run holds the Lease and its server is PRIMARY (safety rules R14 to
+// R19), so that the primary does not depend on the controller.
 type ruleLoop struct {
 	keeper *Keeper
 	s      *local.Session
 	// databases reads in the background, because the query can take longer than a round.
 	databases *local.DatabaseReader
 	state     lease.Keeper
-	// altering receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and a
-	// canceled one could take effect after the next one (R18).
+	// altering receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and
+	// a canceled one could take effect after the next one (R18).
 	altering chan error
-	// refusals counts consecutive failures of ALTER. After one, no step is planned before retryAt, because each step writes the
-	// Lease first.
+	// refusals counts consecutive failures of ALTER. After one, no step is planned before retryAt, because each step
+	// writes the Lease first.
 	refusals int
 	retryAt  time.Duration
 }
@@ -77,8 +77,8 @@ func (k *ruleLoop) wait(ctx context.Context) bool {
 	}
 }
 
-// pause returns the time until the next round. It is short during a promotion, while a request to step aside is pending, and on
-// a new primary until the commit rule is met or lowered. It adds nothing to a slow reading either.
+// pause returns the time until the next round. It is short during a promotion, while a request to step aside is
+// pending, and on a new primary until the commit rule is met or lowered. It adds nothing to a slow reading either.
 func (k *ruleLoop) pause() time.Duration {
 	v := k.keeper.View.Snapshot()
 	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
@@ -87,7 +87,8 @@ func (k *ruleLoop) pause() time.Duration {
 	if k.keeper.authority.Promoting() || waiting || midway || (fresh && k.keeper.mayKeep()) {
 		return briskKeeping
 	}
-	if k.state.Met { // only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
+	// only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
+	if k.state.Met {
 		return k.keeper.Until(k.keeper.Timing().Renew)
 	}
 	return k.keeper.Timing().Renew
@@ -96,10 +97,13 @@ func (k *ruleLoop) pause() time.Duration {
 // mayKeep reports whether this run holds the Lease and its server is PRIMARY or being promoted.
 func (keeper *Keeper) mayKeep() bool {
 	v := keeper.View.Snapshot()
-	return v.Serving() && keeper.authority.Holds() && ((v.LocalKnown && v.Local.Role == ag.RolePrimary) || keeper.authority.Promoting())
+	return v.Serving() &&
+		keeper.authority.Holds() &&
+		((v.LocalKnown && v.Local.Role == ag.RolePrimary) || keeper.authority.Promoting())
 }
 
-// tick runs one round: it reads the server's state, plans the changes to the commit rule, and applies them until one fails.
+// tick runs one round: it reads the server's state, plans the changes to the commit rule, and applies
+// them until one fails.
 func (k *ruleLoop) tick(ctx context.Context) error {
 	keeper := k.keeper
 	aside, leaving, _ := keeper.asides.names(keeper.Clock.Now().Mono)
@@ -128,7 +132,8 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	}
 	keeper.countReturned(local.Synchronized)
 	keeper.asides.left(local.Configured)
-	// A secondary that this reading shows to be back counts in this round, which the request of the next one may have started.
+	// A secondary that this reading shows to be back counts in this round, which the request of the next
+	// one may have started.
 	still, _, _ := keeper.asides.names(keeper.Clock.Now().Mono)
 	back := func(name string) bool { return !slices.Contains(still, name) }
 	aside = slices.DeleteFunc(aside, back)
@@ -146,18 +151,33 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	}
 	v := keeper.View.Snapshot()
 	seen := lease.RuleSeen{
-		Record: record.Rule, ServerK: local.K, Self: keeper.Identity.Pod, Configured: local.Configured,
-		Synchronized: local.Synchronized, PromotedAt: v.PrimaryAt, PromotedKnown: v.PrimaryKnown, Aside: aside, Leaving: leaving,
-		Disconnected: local.Disconnected, Stale: record.Stale, Pending: local.Pending > 0,
+		Record:        record.Rule,
+		ServerK:       local.K,
+		Self:          keeper.Identity.Pod,
+		Configured:    local.Configured,
+		Synchronized:  local.Synchronized,
+		PromotedAt:    v.PrimaryAt,
+		PromotedKnown: v.PrimaryKnown,
+		Aside:         aside,
+		Leaving:       leaving,
+		Disconnected:  local.Disconnected,
+		Stale:         record.Stale,
+		Pending:       local.Pending > 0,
 	}
-	want := lease.RuleWant{Required: keeper.Config.Commit.Required, K: keeper.Config.Commit.K, RelaxAfter: keeper.Config.Commit.RelaxAfter.Duration, Omit: keeper.Omit}
+	want := lease.RuleWant{
+		Required:   keeper.Config.Commit.Required,
+		K:          keeper.Config.Commit.K,
+		RelaxAfter: keeper.Config.Commit.RelaxAfter.Duration,
+		Omit:       keeper.Omit,
+	}
 	var steps []lease.RuleStep
 	k.state, steps = k.state.Plan(want, seen, keeper.Clock.Now().Mono)
 	switch {
 	case seen.EnoughWithoutAside():
 		keeper.asides.tell(aside, ag.TaskAnswer{State: ag.TaskDone})
 	case len(steps) == 0 && (want.Required || want.K >= 0) && !keeper.expectsRelief(seen):
-		keeper.asides.tell(aside, task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
+		keeper.asides.tell(aside,
+			task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
 	}
 	for _, step := range steps {
 		if step.Kind == lease.StepAlter {
@@ -193,7 +213,8 @@ func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	}()
 }
 
-// answered reports whether no ALTER was in progress when this round's reading began. It returns the error of an ALTER once.
+// answered reports whether no ALTER was in progress when this round's reading began. It returns the error
+// of an ALTER once.
 func (k *ruleLoop) answered() (bool, error) {
 	if k.altering == nil {
 		return true, nil

@@ -75,7 +75,8 @@ func (p *Prober) Rounds(ctx context.Context) {
 	}
 }
 
-// await waits for the next round. After an idle one, none is due until a reading shows that the server may follow no primary.
+// await waits for the next round. After an idle one, none is due until a reading shows that the server
+// may follow no primary.
 func (p *Prober) await(ctx context.Context, idle bool) bool {
 	for waited := false; ; waited = true {
 		if resolving, disconnected := astray(p.View.Snapshot()); !idle || resolving || disconnected {
@@ -90,7 +91,9 @@ func (p *Prober) await(ctx context.Context, idle bool) bool {
 }
 
 func astray(v local.Facts) (resolving, disconnected bool) {
-	return v.LastRole == ag.RoleResolving, v.LastRole == ag.RoleSecondary && v.Local.Count > 0 && len(v.Local.Following) == 0
+	return v.LastRole == ag.RoleResolving, v.LastRole == ag.RoleSecondary &&
+		v.Local.Count > 0 &&
+		len(v.Local.Following) == 0
 }
 
 // toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".

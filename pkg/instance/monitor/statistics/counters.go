@@ -40,7 +40,11 @@ func countersOf(result mssql.Result) counters {
 		// The prefix is "SQLServer:", or "MSSQL$NAME:" on a named instance.
 		object := row.Text("object_name")
 		object = object[strings.LastIndexByte(object, ':')+1:]
-		c[counterKey{object: object, name: row.Text("counter_name"), instance: row.Text("instance_name")}] = float64(row.Int("cntr_value"))
+		c[counterKey{
+			object:   object,
+			name:     row.Text("counter_name"),
+			instance: row.Text("instance_name"),
+		}] = float64(row.Int("cntr_value"))
 	}
 	return c
 }
@@ -67,8 +71,8 @@ func (c counters) ofServer() []sample {
 	return out
 }
 
-// ofDatabase returns a counter of one database. The blanks that end a name cannot be told from the padding, and a database
-// that is named like the sum cannot be told from the sum.
+// ofDatabase returns a counter of one database. The blanks that end a name cannot be told from the padding, and a
+// database that is named like the sum cannot be told from the sum.
 func (c counters) ofDatabase(counter, database string) (float64, bool) {
 	instance := strings.TrimRight(database, " ")
 	value, ok := c[counterKey{object: databasesObject, name: counter, instance: instance}]

@@ -24,7 +24,8 @@ func scrape(t testing.TB, r *Reader) scraped {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(r)
 	w := httptest.NewRecorder()
-	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	promhttp.HandlerFor(registry,
+		promhttp.HandlerOpts{}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	if w.Code != http.StatusOK {
 		t.Fatalf("the scrape failed: %s", w.Body)
 	}
@@ -69,7 +70,9 @@ func newAnswer() answer {
 	a[tsql.StatisticsCounters].Columns = []string{"object_name", "counter_name", "instance_name", "cntr_value"}
 	a[tsql.StatisticsDatabases].Columns = []string{"database_id", "name", "state_desc", "log_reuse_wait_desc"}
 	a[tsql.StatisticsSessions].Columns = []string{"database_id", "sessions"}
-	a[tsql.StatisticsFiles].Columns = []string{"database_id", "num_of_reads", "io_stall_read_ms", "num_of_writes", "io_stall_write_ms"}
+	a[tsql.StatisticsFiles].Columns = []string{
+		"database_id", "num_of_reads", "io_stall_read_ms", "num_of_writes", "io_stall_write_ms",
+	}
 	return a
 }
 

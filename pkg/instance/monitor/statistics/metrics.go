@@ -30,40 +30,48 @@ func counter(name, help string, labels ...string) *metric {
 }
 
 var (
-	readAt        = gauge("mssql_statistics_timestamp_seconds", "When SQL Server's statistics were last read, as a Unix time.")
+	readAt = gauge("mssql_statistics_timestamp_seconds",
+		"When SQL Server's statistics were last read, as a Unix time.")
 	info          = gauge("mssql_info", "1, with the version and the edition of SQL Server.", "version", "edition")
 	databaseState = gauge("mssql_database_state", "Databases of this name in this state.", "database", "state")
-	logReuseWait  = gauge("mssql_log_reuse_wait", "Databases of this name whose transaction log waits for this before it is reused.", "database", "reason")
-	logSize       = gauge("mssql_log_size_bytes", "Size of the transaction log's files.", "database")
-	logUsed       = gauge("mssql_log_used_bytes", "Part of the transaction log's files that is in use.", "database")
-	logUsedRatio  = gauge("mssql_log_used_ratio", "Part of the transaction log's files that is in use, from 0 to 1.", "database")
-	ioOperations  = counter("mssql_io_operations_total", "Reads and writes of the database's files.", "db", "operation")
+	logReuseWait  = gauge("mssql_log_reuse_wait",
+		"Databases of this name whose transaction log waits for this before it is reused.", "database", "reason")
+	logSize      = gauge("mssql_log_size_bytes", "Size of the transaction log's files.", "database")
+	logUsed      = gauge("mssql_log_used_bytes", "Part of the transaction log's files that is in use.", "database")
+	logUsedRatio = gauge("mssql_log_used_ratio", "Part of the transaction log's files that is in use, from 0 to 1.",
+		"database")
+	ioOperations = counter("mssql_io_operations_total", "Reads and writes of the database's files.", "db", "operation")
 )
 
 // These have the names and labels of sql_exporter's standard collector, also where Prometheus advises other names.
 var (
-	connections     = gauge("mssql_connections", "User sessions whose current database is this one.", "db")
-	batchRequests   = counter("mssql_batch_requests", "Batches that SQL Server has received.")
-	deadlocks       = counter("mssql_deadlocks", "Lock requests that ended in a deadlock.")
-	userErrors      = counter("mssql_user_errors", "Errors of users.")
-	fatalErrors     = counter("mssql_kill_connection_errors", "Errors that ended the connection.")
-	pageLife        = gauge("mssql_page_life_expectancy_seconds", "How long a page stays in the buffer pool without being used.")
+	connections   = gauge("mssql_connections", "User sessions whose current database is this one.", "db")
+	batchRequests = counter("mssql_batch_requests", "Batches that SQL Server has received.")
+	deadlocks     = counter("mssql_deadlocks", "Lock requests that ended in a deadlock.")
+	userErrors    = counter("mssql_user_errors", "Errors of users.")
+	fatalErrors   = counter("mssql_kill_connection_errors", "Errors that ended the connection.")
+	pageLife      = gauge("mssql_page_life_expectancy_seconds",
+		"How long a page stays in the buffer pool without being used.")
 	cacheHits       = gauge("mssql_buffer_cache_hit_ratio", "Pages that were found in the buffer pool, in percent.")
 	checkpointPages = counter("mssql_checkpoint_pages_sec", "Pages that checkpoints have written, in total.")
 	logGrowths      = counter("mssql_log_growths", "Times that the transaction log has grown.", "db")
-	ioStall         = counter("mssql_io_stall_seconds", "Time waited for reads or writes of the database's files.", "db", "operation")
-	ioStallTotal    = counter("mssql_io_stall_total_seconds", "Time waited for reads and writes of the database's files.", "db")
-	residentMemory  = gauge("mssql_resident_memory_bytes", "Memory that SQL Server uses.")
-	virtualMemory   = gauge("mssql_virtual_memory_bytes", "Virtual memory that SQL Server has committed.")
-	memoryResident  = gauge("mssql_memory_utilization_percentage", "Part of the committed memory that is resident, in percent.")
-	pageFaults      = counter("mssql_page_fault_count", "Page faults of SQL Server.")
-	systemMemory    = gauge("mssql_os_memory", "Bytes of the system's memory, as SQL Server sees it.", "state")
-	systemPageFile  = gauge("mssql_os_page_file", "Bytes of the system's page file, as SQL Server sees it.", "state")
+	ioStall         = counter("mssql_io_stall_seconds", "Time waited for reads or writes of the database's files.",
+		"db", "operation")
+	ioStallTotal = counter("mssql_io_stall_total_seconds",
+		"Time waited for reads and writes of the database's files.", "db")
+	residentMemory = gauge("mssql_resident_memory_bytes", "Memory that SQL Server uses.")
+	virtualMemory  = gauge("mssql_virtual_memory_bytes", "Virtual memory that SQL Server has committed.")
+	memoryResident = gauge("mssql_memory_utilization_percentage",
+		"Part of the committed memory that is resident, in percent.")
+	pageFaults     = counter("mssql_page_fault_count", "Page faults of SQL Server.")
+	systemMemory   = gauge("mssql_os_memory", "Bytes of the system's memory, as SQL Server sees it.", "state")
+	systemPageFile = gauge("mssql_os_page_file", "Bytes of the system's page file, as SQL Server sees it.", "state")
 )
 
 var metrics = []*metric{
 	readAt, info, databaseState, logReuseWait, logSize, logUsed, logUsedRatio, ioOperations,
-	connections, batchRequests, deadlocks, userErrors, fatalErrors, pageLife, cacheHits, checkpointPages, logGrowths, ioStall, ioStallTotal,
+	connections, batchRequests, deadlocks, userErrors, fatalErrors, pageLife, cacheHits, checkpointPages, logGrowths,
+	ioStall, ioStallTotal,
 	residentMemory, virtualMemory, memoryResident, pageFaults, systemMemory, systemPageFile,
 }
 
@@ -74,7 +82,8 @@ func (*Reader) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Of a reading that is too old, or whose server has stopped, it gives only the time.
+// Collect implements prometheus.Collector. Of a reading that is too old, or whose server has stopped, it
+// gives only the time.
 func (r *Reader) Collect(ch chan<- prometheus.Metric) {
 	last := r.last.Load()
 	if last == nil {

@@ -64,7 +64,8 @@ func (r *Reader) Rounds(ctx context.Context) {
 	}
 }
 
-// refused reports whether the server has answered with an error. The session is kept then, because a login is expensive.
+// refused reports whether the server has answered with an error. The session is kept then, because a
+// login is expensive.
 func refused(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Kind == ag.ErrMsg

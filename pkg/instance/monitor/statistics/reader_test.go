@@ -167,7 +167,11 @@ func run(t *testing.T, c mssql.Conn, batches ...string) {
 // onSimulator returns a function that reads a simulated server as the operator's login, and scrapes.
 func onSimulator(t *testing.T, n *simserver.Node) func() scraped {
 	t.Helper()
-	run(t, dial(t, n, "sa", simserver.SAPassword), tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "Master-1234")...)
+	run(
+		t,
+		dial(t, n, "sa", simserver.SAPassword),
+		tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "Master-1234")...,
+	)
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Dial = func(_ context.Context, user, password string) (mssql.Conn, error) {
 		return dial(t, n, user, password), nil
@@ -201,13 +205,19 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 		t.Fatal("no error")
 	}
 	after := read()
-	for series, rise := range (scraped{"mssql_batch_requests": 12, "mssql_user_errors": 1, `mssql_io_operations_total{db="shop",operation="write"}`: 10}) {
+	for series, rise := range (scraped{
+		"mssql_batch_requests": 12,
+		"mssql_user_errors":    1,
+		`mssql_io_operations_total{db="shop",operation="write"}`: 10,
+	}) {
 		if got := after[series] - before[series]; got != rise {
 			t.Errorf("%s rose by %v, want %v", series, got, rise)
 		}
 	}
 	after.has(t, scraped{
-		shopSeries: 1, `mssql_log_reuse_wait{database="shop",reason="LOG_BACKUP"}`: 1, `mssql_database_state{database="it's \"odd\"",state="OFFLINE"}`: 1,
+		shopSeries: 1,
+		`mssql_log_reuse_wait{database="shop",reason="LOG_BACKUP"}`:              1,
+		`mssql_database_state{database="it's \"odd\"",state="OFFLINE"}`:          1,
 		`mssql_info{edition="Developer Edition (64-bit)",version="16.0.4165.4"}`: 1,
 	})
 	for _, m := range metrics {
@@ -229,7 +239,8 @@ func TestReader_ASecondaryThatCannotBeReadHasItsFigures(t *testing.T) {
 	t.Parallel()
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	c.MakeGroup(t, simserver.Group{Databases: []string{"shop"}})
-	run(t, dial(t, c.Nodes[0], "sa", simserver.SAPassword), "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'",
+	run(t, dial(t, c.Nodes[0], "sa", simserver.SAPassword),
+		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'",
 		tsql.ModifyReplicaReadable("ag1", tsql.Replica{Server: c.Replicas(t)[1].Name}))
 	secondary := dial(t, c.Nodes[1], "sa", simserver.SAPassword)
 	for deadline := time.Now().Add(30 * time.Second); secondary.Exec(t.Context(), "USE shop; USE master") == nil; {
@@ -238,7 +249,9 @@ func TestReader_ASecondaryThatCannotBeReadHasItsFigures(t *testing.T) {
 		}
 	}
 	got := onSimulator(t, c.Nodes[1])()
-	if got.has(t, scraped{`mssql_database_state{database="shop",state="ONLINE"}`: 1}); got[`mssql_log_size_bytes{database="shop"}`] == 0 {
+	if got.has(t, scraped{
+		`mssql_database_state{database="shop",state="ONLINE"}`: 1,
+	}); got[`mssql_log_size_bytes{database="shop"}`] == 0 {
 		t.Errorf("the log has no size: %v", got)
 	}
 }

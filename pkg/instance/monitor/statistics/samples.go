@@ -78,8 +78,11 @@ func ofDatabases(results []mssql.Result, c counters) []sample {
 			out = append(out, ofFiles(f, label)...)
 		}
 	}
-	// A sum of counters falls when one of its databases is dropped, and Prometheus would take that for a burst after a restart.
-	return slices.DeleteFunc(out, func(s sample) bool { return s.kind == prometheus.CounterValue && s.labels[0] == others })
+	// A sum of counters falls when one of its databases is dropped, and Prometheus would take that for a
+	// burst after a restart.
+	return slices.DeleteFunc(out, func(s sample) bool {
+		return s.kind == prometheus.CounterValue && s.labels[0] == others
+	})
 }
 
 func byDatabase(result mssql.Result) map[int64]mssql.Row {
@@ -97,7 +100,12 @@ func ofLog(c counters, name, label string) []sample {
 	}
 	size, _ := c.ofDatabase(logSizeCounter, name)
 	if used, ok := c.ofDatabase(logUsedCounter, name); ok && size > 0 {
-		out = append(out, logSize.of(kilobyte*size, label), logUsed.of(kilobyte*used, label), logUsedRatio.of(min(used/size, 1), label))
+		out = append(
+			out,
+			logSize.of(kilobyte*size, label),
+			logUsed.of(kilobyte*used, label),
+			logUsedRatio.of(min(used/size, 1), label),
+		)
 	}
 	return out
 }
@@ -106,13 +114,16 @@ func ofFiles(row mssql.Row, label string) []sample {
 	read := number(row, "io_stall_read_ms")
 	write := number(row, "io_stall_write_ms")
 	return []sample{
-		ioStall.of(read/1000, label, "read"), ioStall.of(write/1000, label, "write"), ioStallTotal.of((read+write)/1000, label),
-		ioOperations.of(number(row, "num_of_reads"), label, "read"), ioOperations.of(number(row, "num_of_writes"), label, "write"),
+		ioStall.of(read/1000, label, "read"),
+		ioStall.of(write/1000, label, "write"),
+		ioStallTotal.of((read+write)/1000, label),
+		ioOperations.of(number(row, "num_of_reads"), label, "read"),
+		ioOperations.of(number(row, "num_of_writes"), label, "write"),
 	}
 }
 
-// merged returns one sample for each series: the sum, or the highest of ratios. Besides the others, databases share a series if
-// their names differ only in invalid characters. A series that appears twice would fail the whole scrape.
+// merged returns one sample for each series: the sum, or the highest of ratios. Besides the others, databases share a
+// series if their names differ only in invalid characters. A series that appears twice would fail the whole scrape.
 func merged(samples []sample) []sample {
 	type series struct {
 		*metric

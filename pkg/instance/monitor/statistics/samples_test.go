@@ -30,18 +30,26 @@ func TestSamples_CountersAreFoundByObjectAndInstance(t *testing.T) {
 	for _, prefix := range []string{"SQLServer:", "MSSQL$SALES:"} {
 		a := newAnswer()
 		for _, row := range [][]any{
-			{prefix + "Buffer Manager", pageLifeCounter, "", 300}, {prefix + "Buffer Node", pageLifeCounter, "000", 7},
-			{prefix + "Buffer Manager", hitCounter, "", 30}, {prefix + "Buffer Manager", hitBaseCounter, "", 40},
-			{prefix + "Locks", deadlockCounter, "_Total", 5}, {prefix + "Locks", deadlockCounter, "Key", 2},
-			{prefix + "SQL Errors", errorCounter, "User Errors", 9}, {prefix + "SQL Errors", errorCounter, "Kill Connection Errors", 1},
-			{prefix + "SQL Errors", errorCounter, "_Total", 99}, {"SQLPAL:Host Memory", errorCounter, nil, 1},
+			{prefix + "Buffer Manager", pageLifeCounter, "", 300},
+			{prefix + "Buffer Node", pageLifeCounter, "000", 7},
+			{prefix + "Buffer Manager", hitCounter, "", 30},
+			{prefix + "Buffer Manager", hitBaseCounter, "", 40},
+			{prefix + "Locks", deadlockCounter, "_Total", 5},
+			{prefix + "Locks", deadlockCounter, "Key", 2},
+			{prefix + "SQL Errors", errorCounter, "User Errors", 9},
+			{prefix + "SQL Errors", errorCounter, "Kill Connection Errors", 1},
+			{prefix + "SQL Errors", errorCounter, "_Total", 99},
+			{"SQLPAL:Host Memory", errorCounter, nil, 1},
 			{prefix + "Databases", growthCounter, "mssqlsystemresource", 1},
 		} {
 			a.add(tsql.StatisticsCounters, row...)
 		}
 		want := scraped{
-			"mssql_page_life_expectancy_seconds": 300, "mssql_buffer_cache_hit_ratio": 75, "mssql_deadlocks": 5,
-			"mssql_user_errors": 9, "mssql_kill_connection_errors": 1,
+			"mssql_page_life_expectancy_seconds": 300,
+			"mssql_buffer_cache_hit_ratio":       75,
+			"mssql_deadlocks":                    5,
+			"mssql_user_errors":                  9,
+			"mssql_kill_connection_errors":       1,
 		}
 		got := a.scrape(t)
 		if got.has(t, want); len(got) != len(want)+1 {
@@ -59,7 +67,10 @@ func TestSamples_NoRatioWithoutABase(t *testing.T) {
 	a.add(tsql.StatisticsCounters, "SQLServer:Databases", logSizeCounter, "closed", 0)
 	a.add(tsql.StatisticsCounters, "SQLServer:Databases", logUsedCounter, "closed", 0)
 	got := a.scrape(t)
-	got.has(t, scraped{`mssql_database_state{database="closed",state="OFFLINE"}`: 1, `mssql_connections{db="closed"}`: 0})
+	got.has(t, scraped{
+		`mssql_database_state{database="closed",state="OFFLINE"}`: 1,
+		`mssql_connections{db="closed"}`:                          0,
+	})
 	if len(got) != 3 {
 		t.Errorf("unknown values must be absent: %v", got)
 	}
@@ -76,13 +87,19 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 	a.database(202, "latest", "ONLINE", 200)
 	got := a.scrape(t)
 	got.has(t, scraped{
-		`mssql_log_used_ratio{database="db104"}`: 0.25, `mssql_log_size_bytes{database="db104"}`: 1024000, `mssql_log_used_bytes{database="db104"}`: 256000,
-		`mssql_io_stall_seconds{db="db104",operation="read"}`: 0.5, `mssql_io_stall_seconds{db="db104",operation="write"}`: 1.5,
-		`mssql_io_stall_total_seconds{db="db104"}`: 2, `mssql_io_operations_total{db="db104",operation="write"}`: 8,
+		`mssql_log_used_ratio{database="db104"}`:                  0.25,
+		`mssql_log_size_bytes{database="db104"}`:                  1024000,
+		`mssql_log_used_bytes{database="db104"}`:                  256000,
+		`mssql_io_stall_seconds{db="db104",operation="read"}`:     0.5,
+		`mssql_io_stall_seconds{db="db104",operation="write"}`:    1.5,
+		`mssql_io_stall_total_seconds{db="db104"}`:                2,
+		`mssql_io_operations_total{db="db104",operation="write"}`: 8,
 
-		`mssql_database_state{database="(others)",state="ONLINE"}`: 2, `mssql_database_state{database="(others)",state="SUSPECT"}`: 1,
-		`mssql_log_reuse_wait{database="(others)",reason="LOG_BACKUP"}`: 3, `mssql_log_used_ratio{database="(others)"}`: 0.9,
-		`mssql_connections{db="(others)"}`: 3,
+		`mssql_database_state{database="(others)",state="ONLINE"}`:      2,
+		`mssql_database_state{database="(others)",state="SUSPECT"}`:     1,
+		`mssql_log_reuse_wait{database="(others)",reason="LOG_BACKUP"}`: 3,
+		`mssql_log_used_ratio{database="(others)"}`:                     0.9,
+		`mssql_connections{db="(others)"}`:                              3,
 	})
 	if got.count(`mssql_log_growths{db="(others)"}`) > 0 {
 		t.Error("a counter is a sum that can fall")
@@ -95,14 +112,21 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 func TestSamples_OddNamesFailNoScrape(t *testing.T) {
 	t.Parallel()
 	a := newAnswer()
-	for i, name := range []string{"a\"b\\c\nd", "Shop", "shop", "x:y ", "注文", "bad\xff", "bad\xfe", others, allInstances} {
+	for i, name := range []string{
+		"a\"b\\c\nd", "Shop", "shop", "x:y ", "注文", "bad\xff", "bad\xfe", others, allInstances,
+	} {
 		a.database(5+i, name, "ONLINE", 100*(i+1))
 	}
 	got := a.scrape(t)
 	got.has(t, scraped{
-		`mssql_log_used_ratio{database="a\"b\\c\nd"}`: 0.1, `mssql_log_used_ratio{database="Shop"}`: 0.2, `mssql_log_used_ratio{database="shop"}`: 0.3,
-		`mssql_log_used_ratio{database="x:y "}`: 0.4, `mssql_log_used_ratio{database="注文"}`: 0.5, "mssql_connections{db=\"bad\uFFFD\"}": 2,
-		`mssql_connections{db="(others)"}`: 1, `mssql_connections{db="_Total"}`: 1,
+		`mssql_log_used_ratio{database="a\"b\\c\nd"}`: 0.1,
+		`mssql_log_used_ratio{database="Shop"}`:       0.2,
+		`mssql_log_used_ratio{database="shop"}`:       0.3,
+		`mssql_log_used_ratio{database="x:y "}`:       0.4,
+		`mssql_log_used_ratio{database="注文"}`:         0.5,
+		"mssql_connections{db=\"bad\uFFFD\"}":         2,
+		`mssql_connections{db="(others)"}`:            1,
+		`mssql_connections{db="_Total"}`:              1,
 	})
 	if got.count(`mssql_log_size_bytes{database="_Total"}`) > 0 {
 		t.Error("the sum of all logs is taken for the log of a database")
@@ -120,7 +144,8 @@ func TestMetrics_AreInTheReference(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, m := range metrics {
-		row := regexp.MustCompile("(?m)^\\| [^|]*`" + m.name() + "`[^|]*\\| " + strings.ToLower(m.kind.ToDTO().String()) + " \\|")
+		row := regexp.MustCompile("(?m)^\\| [^|]*`" + m.name() + "`[^|]*\\| " +
+			strings.ToLower(m.kind.ToDTO().String()) + " \\|")
 		if !row.Match(page) {
 			t.Errorf("the reference has no row for the %s %s", m.kind.ToDTO(), m.name())
 		}

@@ -15,12 +15,13 @@ import (
 const (
 	heldEvery   = 20 * time.Second
 	heldTimeout = 10 * time.Second
-	// heldFrom is the use of the volume, in percent, from which the primary is asked. The answer only explains a volume that is almost full.
+	// heldFrom is the use of the volume, in percent, from which the primary is asked. The answer only
+	// explains a volume that is almost full.
 	heldFrom = 75
 )
 
-// HeldLogRounds measures, until ctx ends, how much transaction log a primary keeps for other replicas. The send queue cannot
-// tell that: it is NULL for a replica that is disconnected or suspended.
+// HeldLogRounds measures, until ctx ends, how much transaction log a primary keeps for other replicas. The send queue
+// cannot tell that: it is NULL for a replica that is disconnected or suspended.
 func (m *Meter) HeldLogRounds(ctx context.Context) {
 	for m.Pause(ctx, heldEvery) {
 		held, err := m.readHeldLog(ctx)

@@ -15,7 +15,8 @@ const (
 	leastSamples = 6
 	// reach is how many lengths of a window a forecast may look ahead: a busy minute says nothing about next week.
 	reach = 24
-	// resolution is the age of a sample divided by the largest distance to its neighbors. It bounds a history to about 600 samples.
+	// resolution is the age of a sample divided by the largest distance to its neighbors. It bounds a
+	// history to about 600 samples.
 	resolution = 32
 )
 
@@ -53,8 +54,8 @@ func (h history) usedAt(t time.Duration) float64 {
 	return float64(a.used) + float64(b.used-a.used)*float64(t-a.at)/float64(b.at-a.at)
 }
 
-// rate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest window that
-// shows steady growth and is long enough for the resulting forecast.
+// rate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest window
+// that shows steady growth and is long enough for the resulting forecast.
 func (h history) rate(available int64) float64 {
 	if len(h) == 0 {
 		return 0
@@ -80,8 +81,8 @@ func (h history) rate(available int64) float64 {
 	}
 }
 
-// rateIn returns the rate that the volume has sustained throughout a window. If its three thirds gained very different amounts,
-// only what each sixth gained counts: one large file, or a load that has ended, is no trend.
+// rateIn returns the rate that the volume has sustained throughout a window. If its three thirds gained very different
+// amounts, only what each sixth gained counts: one large file, or a load that has ended, is no trend.
 func (h history) rateIn(now, window time.Duration) float64 {
 	if len(h) < leastSamples || now-h[len(h)-leastSamples].at > window {
 		return 0

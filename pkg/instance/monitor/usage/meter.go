@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	// measureEvery is short because a transaction log can fill a volume within minutes, and a measurement costs microseconds.
+	// measureEvery is short because a transaction log can fill a volume within minutes, and a measurement
+	// costs microseconds.
 	measureEvery = 5 * time.Second
 	// validFor is the age from which a measurement is no longer reported, for example because the file system hangs.
 	validFor = time.Minute
@@ -44,7 +45,11 @@ type measurement struct {
 
 // New returns a Meter.
 func New(server *local.Server) *Meter {
-	return &Meter{Server: server, histories: map[v1alpha1.VolumeKind]*history{}, last: map[v1alpha1.VolumeKind]measurement{}}
+	return &Meter{
+		Server:    server,
+		histories: map[v1alpha1.VolumeKind]*history{},
+		last:      map[v1alpha1.VolumeKind]measurement{},
+	}
 }
 
 // Rounds measures the volumes until ctx ends. A file system that hangs blocks it, so do not wait for it to return.
@@ -77,7 +82,12 @@ func (m *Meter) measure(kind v1alpha1.VolumeKind) error {
 // useOf converts blocks to bytes. Blocks that are free but reserved for root are neither used nor available.
 func useOf(kind v1alpha1.VolumeKind, s unix.Statfs_t) ag.VolumeUse {
 	bytes := func(blocks uint64) int64 { return int64(blocks) * s.Frsize } //nolint:gosec // below 8 EiB
-	return ag.VolumeUse{Kind: string(kind), TotalBytes: bytes(s.Blocks), UsedBytes: bytes(s.Blocks) - bytes(s.Bfree), AvailableBytes: bytes(s.Bavail)}
+	return ag.VolumeUse{
+		Kind:           string(kind),
+		TotalBytes:     bytes(s.Blocks),
+		UsedBytes:      bytes(s.Blocks) - bytes(s.Bfree),
+		AvailableBytes: bytes(s.Bavail),
+	}
 }
 
 // record stores a measurement. Backups that wait for their upload come and go, so they count as used but not as growth.

@@ -49,7 +49,11 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 	}
 	m.heldLog = gib
 	c.now += time.Second
-	if v := m.Volumes(); len(v) != 2 || v[0].Kind != "data" || v[0].Ago != time.Second || v[0].HeldLogBytes != 0 || v[1].HeldLogBytes != gib {
+	if v := m.Volumes(); len(v) != 2 ||
+		v[0].Kind != "data" ||
+		v[0].Ago != time.Second ||
+		v[0].HeldLogBytes != 0 ||
+		v[1].HeldLogBytes != gib {
 		t.Errorf("%+v", v)
 	}
 	registry := prometheus.NewPedanticRegistry()

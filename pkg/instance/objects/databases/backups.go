@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	// backupsEvery is the least time between two readings of the backup history, and backupsShare keeps them to one part in so many
-	// of the time: each searches all of msdb's backup sets.
+	// backupsEvery is the least time between two readings of the backup history, and backupsShare keeps them to one
+	// part in so many of the time: each searches all of msdb's backup sets.
 	backupsEvery   = time.Minute
 	backupsShare   = 20
 	backupsTimeout = 3 * time.Minute
 )
 
-// BackupRounds reads the backup history until ctx ends. It runs on every server, because each records only its own backups. It uses its own
-// session, so that a large msdb does not delay other loops.
+// BackupRounds reads the backup history until ctx ends. It runs on every server, because each records only its own
+// backups. It uses its own session, so that a large msdb does not delay other loops.
 func (m *Maintainer) BackupRounds(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()

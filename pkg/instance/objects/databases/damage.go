@@ -25,7 +25,10 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 	}
 	var damaged []ag.DamagedDatabase
 	for _, row := range rows[:min(len(rows), mostDamaged)] {
-		damaged = append(damaged, ag.DamagedDatabase{Name: row.Text(tsql.DatabaseName), Pages: row.Int(tsql.DamagedPagesColumn)})
+		damaged = append(damaged, ag.DamagedDatabase{
+			Name:  row.Text(tsql.DatabaseName),
+			Pages: row.Int(tsql.DamagedPagesColumn),
+		})
 	}
 	s.m.View.Update(func(v *local.View) { v.Damaged = damaged })
 }

@@ -37,7 +37,10 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	}{
 		{batch: "CREATE DATABASE [fine]", want: nil},
 		{batch: "CREATE DATABASE [hit]", want: nil},
-		{batch: "EXEC mssqlsim.fault @kind = 'damage', @database = 'hit'", want: []ag.DamagedDatabase{{Name: "hit", Pages: 1}}},
+		{
+			batch: "EXEC mssqlsim.fault @kind = 'damage', @database = 'hit'",
+			want:  []ag.DamagedDatabase{{Name: "hit", Pages: 1}},
+		},
 		{batch: "DROP DATABASE [hit]", want: nil},
 	} {
 		if _, err := db.ExecContext(t.Context(), step.batch); err != nil {

@@ -19,8 +19,8 @@ import (
 // peerTimeout limits one request to another instance manager, which queries its server.
 const peerTimeout = 3 * time.Second
 
-// Others asks the other replicas what they have under a database name. It ignores an unreachable replica that has never been
-// in the group.
+// Others asks the other replicas what they have under a database name. It ignores an unreachable replica
+// that has never been in the group.
 func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsewhere {
 	var out []objectsync.Elsewhere
 	members := m.View.Snapshot().Local.Configured
@@ -34,8 +34,13 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 		case err == nil && (objectsync.WasDeleted(record{m}.get(), d) || (d.Copy != nil && d.Copy.Begun)):
 			x.Name = ""
 		case managerapi.Unsupported(err):
-			x.Silent = "runs an older instance manager (to update it: " + advice.For(m.Config.Namespace, m.Config.Name).RestartReplica(r.Name) + ")"
-		case err != nil && (len(members) == 0 || slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return strings.EqualFold(c.Server, r.Name) })):
+			x.Silent = "runs an older instance manager (to update it: " +
+				advice.For(m.Config.Namespace, m.Config.Name).RestartReplica(r.Name) + ")"
+		case err != nil &&
+			(len(members) == 0 ||
+				slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool {
+					return strings.EqualFold(c.Server, r.Name)
+				})):
 			m.Log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())
 			x.Silent = "does not respond"
 		}
@@ -64,9 +69,10 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 	}
 	if row != nil {
 		d.Name, d.Family = row.Text(tsql.DatabaseName), row.Text(tsql.DatabaseFamily)
-		if !row.Bool(tsql.DatabaseGrouped) && mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
-			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The query alone
-			// does not show that, because it can have its answer before it looks into the database.
+		if !row.Bool(tsql.DatabaseGrouped) &&
+			mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
+			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The
+			// query alone does not show that, because it can have its answer before it looks into the database.
 			own, err := mssql.FirstRow(c.Query(ctx, tsql.OwnAndEmpty(d.Name)))
 			d.Opens = err == nil && c.Exec(ctx, tsql.Open(d.Name)) == nil
 			d.Empty = d.Opens && own != nil && own.Bool(tsql.EmptyColumn)

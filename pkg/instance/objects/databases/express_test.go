@@ -41,7 +41,8 @@ func onExpress(t *testing.T, batches ...string) (*Maintainer, *sql.DB) {
 
 func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 	t.Parallel()
-	m, db := onExpress(t, "CREATE DATABASE [theirs]", "CREATE LOGIN [init] WITH PASSWORD = N'Init;Passw0rd'", "GRANT CREATE ANY DATABASE TO [init]")
+	m, db := onExpress(t, "CREATE DATABASE [theirs]", "CREATE LOGIN [init] WITH PASSWORD = N'Init;Passw0rd'",
+		"GRANT CREATE ANY DATABASE TO [init]")
 	managed := &backup.Policy{Mode: backup.ModeManaged, Excluded: []string{"Excluded"}}
 	for name, c := range map[string]struct {
 		policy *backup.Policy
@@ -49,7 +50,11 @@ func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 		want   string
 	}{
 		"declared": {policy: managed, owner: nil, want: "FULL false"},
-		"scripted": {policy: managed, owner: func(context.Context) (string, error) { return "init", nil }, want: "FULL false"},
+		"scripted": {
+			policy: managed,
+			owner:  func(context.Context) (string, error) { return "init", nil },
+			want:   "FULL false",
+		},
 		"excluded": {policy: managed, owner: nil, want: "SIMPLE false"},
 		"external": {policy: &backup.Policy{Mode: backup.ModeExternal}, owner: nil, want: "SIMPLE false"},
 		"unsaved":  {policy: nil, owner: nil, want: "SIMPLE false"},
@@ -60,7 +65,9 @@ func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		var model, closes string
-		err := db.QueryRowContext(t.Context(), "SELECT recovery_model_desc, is_auto_close_on FROM sys.databases WHERE name = N'"+name+"'").Scan(&model, &closes)
+		err := db.QueryRowContext(t.Context(),
+			"SELECT recovery_model_desc, is_auto_close_on FROM sys.databases WHERE name = N'"+name+
+				"'").Scan(&model, &closes)
 		if got := model + " " + closes; err != nil || got != c.want {
 			t.Errorf("%s: %s, %v; want %s", name, got, err, c.want)
 		}
@@ -69,8 +76,10 @@ func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 
 func TestExpress_TheSurveyNamesLargeAndClosingDatabases(t *testing.T) {
 	t.Parallel()
-	m, _ := onExpress(t, "CREATE DATABASE [large]", "ALTER DATABASE [large] MODIFY FILE (NAME = large, SIZE = 8192MB)", "ALTER DATABASE [large] SET AUTO_CLOSE OFF",
-		"CREATE DATABASE [less]", "ALTER DATABASE [less] MODIFY FILE (NAME = less, SIZE = 8191MB)", "ALTER DATABASE [less] MODIFY FILE (NAME = less_log, SIZE = 4096MB)")
+	m, _ := onExpress(t, "CREATE DATABASE [large]", "ALTER DATABASE [large] MODIFY FILE (NAME = large, SIZE = 8192MB)",
+		"ALTER DATABASE [large] SET AUTO_CLOSE OFF",
+		"CREATE DATABASE [less]", "ALTER DATABASE [less] MODIFY FILE (NAME = less, SIZE = 8191MB)",
+		"ALTER DATABASE [less] MODIFY FILE (NAME = less_log, SIZE = 4096MB)")
 	m.View.Update(func(v *local.View) {
 		v.Accepted = true
 		v.Alive = true

@@ -31,7 +31,8 @@ func (m *Maintainer) freeSpace() (int64, error) {
 	return int64(s.Bavail) * s.Bsize, err //nolint:gosec // below 8 EiB
 }
 
-// LogRounds measures the transaction logs of a standalone server until ctx ends. In a group, RecordRounds measures them.
+// LogRounds measures the transaction logs of a standalone server until ctx ends. In a group, RecordRounds
+// measures them.
 func (m *Maintainer) LogRounds(ctx context.Context) {
 	for m.Pause(ctx, LogsEvery) {
 		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
@@ -51,7 +52,8 @@ func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	return m.measureLogs(ctx, c)
 }
 
-// measureLogs stores in the view the transaction logs that are growing because they are not backed up, before they fill the volume.
+// measureLogs stores in the view the transaction logs that are growing because they are not backed up,
+// before they fill the volume.
 func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	results, err := c.Query(ctx, tsql.UnsavedLogs())
 	if err != nil || len(results) == 0 {

@@ -18,7 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// Deps holds what a Maintainer needs from the rest of the instance manager. None of these functions can kill the server.
+// Deps holds what a Maintainer needs from the rest of the instance manager. None of these functions can
+// kill the server.
 type Deps struct {
 	LeaseState func() lease.State
 	// Holds reports whether the Lease names this run of the instance manager as its holder.
@@ -41,7 +42,8 @@ type Maintainer struct {
 	Admit func(ctx context.Context, database string) (refused []string, err error)
 	// Certified is that of [agops.Joining].
 	Certified func(ctx context.Context, database string) error
-	// Copies brings large databases to the secondaries, and Hear gets the copies that the primary wants. Both can be nil.
+	// Copies brings large databases to the secondaries, and Hear gets the copies that the primary wants.
+	// Both can be nil.
 	Copies agops.StoreCopies
 	Hear   func([]ag.WantedCopy)
 }
@@ -51,18 +53,33 @@ func NewMaintainer(server *local.Server, deps Deps) *Maintainer {
 	return &Maintainer{Server: server, deps: deps}
 }
 
-// Join carries out a task for one database, which can take hours. The answer holds what was found even if there is an error.
-func (m *Maintainer) Join(ctx context.Context, t ag.DatabaseTask, progress func(step string, percent int)) (ag.TaskAnswer, error) {
+// Join carries out a task for one database, which can take hours. The answer holds what was found even if
+// there is an error.
+func (m *Maintainer) Join(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	progress func(step string, percent int),
+) (ag.TaskAnswer, error) {
 	return m.join(ctx, t, nil, progress)
 }
 
 // Create only creates a database, if the task allows that, as the login that owner returns.
-func (m *Maintainer) Create(ctx context.Context, t ag.DatabaseTask, owner func(context.Context) (string, error), progress func(step string, percent int)) error {
+func (m *Maintainer) Create(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	owner func(context.Context) (string, error),
+	progress func(step string, percent int),
+) error {
 	_, err := m.join(ctx, t, owner, progress)
 	return err
 }
 
-func (m *Maintainer) join(ctx context.Context, t ag.DatabaseTask, creator func(context.Context) (string, error), progress func(string, int)) (found ag.TaskAnswer, err error) {
+func (m *Maintainer) join(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	creator func(context.Context) (string, error),
+	progress func(string, int),
+) (found ag.TaskAnswer, err error) {
 	c, owner, err := m.DialStrongest(ctx)
 	if err != nil {
 		return found, err
@@ -70,17 +87,29 @@ func (m *Maintainer) join(ctx context.Context, t ag.DatabaseTask, creator func(c
 	_ = c.Close() // each statement opens its own session
 	policy := m.CurrentConfig().Backup
 	j := agops.Joining{
-		Namespace: m.Config.Namespace, Resource: m.Config.Name, Replica: m.Identity.Pod,
+		Namespace: m.Config.Namespace,
+		Resource:  m.Config.Name,
+		Replica:   m.Identity.Pod,
 		Dial: func(ctx context.Context) (mssql.Conn, error) {
 			c, _, err := m.DialStrongest(ctx)
 			return c, err
 		},
-		Clock: clock.RealClock{}, Task: t, Sysadmin: owner != "", Say: progress, Restorable: policy != nil && policy.Mode == backup.ModeManaged,
-		Record: record{m}, Others: m.Others, Alone: m.deps.WithoutSecondaries, Free: m.freeSpace, Window: &m.joining, Copies: m.Copies,
+		Clock:      clock.RealClock{},
+		Task:       t,
+		Sysadmin:   owner != "",
+		Say:        progress,
+		Restorable: policy != nil && policy.Mode == backup.ModeManaged,
+		Record:     record{m},
+		Others:     m.Others,
+		Alone:      m.deps.WithoutSecondaries,
+		Free:       m.freeSpace,
+		Window:     &m.joining,
+		Copies:     m.Copies,
 	}
 	j.Owner = creator
 	j.Certified = m.Certified
-	j.LogBackups = j.Restorable && !slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, t.Name) })
+	j.LogBackups = j.Restorable &&
+		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, t.Name) })
 	j.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
 	j.Contained = m.Config.Containment()
 	j.Admit = m.Admit

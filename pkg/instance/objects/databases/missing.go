@@ -17,7 +17,9 @@ const mostMissing = 50
 func (m *Maintainer) sawMissing(name, reason string) {
 	m.View.Update(func(v *local.View) {
 		// Snapshots of the view share the old list.
-		list := slices.DeleteFunc(slices.Clone(v.Missing), func(d ag.MissingDatabase) bool { return strings.EqualFold(d.Name, name) })
+		list := slices.DeleteFunc(slices.Clone(v.Missing), func(d ag.MissingDatabase) bool {
+			return strings.EqualFold(d.Name, name)
+		})
 		if reason != "" {
 			list = append(list, ag.MissingDatabase{Name: name, Reason: reason})
 		}

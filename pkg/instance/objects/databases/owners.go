@@ -14,8 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// heldOwners holds, by name, the databases whose owner must be restored manually. Changing the owner needs server-level rights, so the
-// session cannot be confined to the database, and a DDL trigger in the database can run with those rights.
+// heldOwners holds, by name, the databases whose owner must be restored manually. Changing the owner
+// needs server-level rights, so the session cannot be confined to the database, and a DDL trigger in the
+// database can run with those rights.
 type heldOwners map[string]heldOwner
 
 type heldOwner struct {
@@ -25,8 +26,15 @@ type heldOwner struct {
 	problem string
 }
 
-// check reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to h; otherwise it removes it.
-func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restore, login string, now time.Duration) (held bool, err error) {
+// check reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to
+// h; otherwise it removes it.
+func (h heldOwners) check(
+	ctx context.Context,
+	c mssql.Conn,
+	d objectsync.Restore,
+	login string,
+	now time.Duration,
+) (held bool, err error) {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.OwnerTrigger(d.Name)))
 	if err != nil {
 		return false, err
@@ -35,16 +43,25 @@ func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restor
 		delete(h, d.Name)
 		return false, nil
 	}
-	h[d.Name] = heldOwner{owner: d.Now.Owner, at: now, problem: fmt.Sprintf("database %s belonged to %s on the last primary, and has another owner here. "+
-		"The operator does not change that, because the DDL trigger %s of the database would run as sysadmin. TRUSTWORTHY and DB_CHAINING are not turned on until then. "+
-		"Check the trigger, and run on the primary: %s", d.Name, login, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(d.Name, login))}
+	h[d.Name] = heldOwner{
+		owner: d.Now.Owner,
+		at:    now,
+		problem: fmt.Sprintf("database %s belonged to %s on the last primary, and has another owner here. "+
+			"The operator does not change that, because the DDL trigger %s of the database would run as sysadmin. "+
+			"TRUSTWORTHY and DB_CHAINING are not turned on until then. "+
+			"Check the trigger, and run on the primary: %s",
+			d.Name, login, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(d.Name, login)),
+	}
 	return true, nil
 }
 
-// due returns list without the held databases that were checked recently. It removes from h the databases whose owner is now correct.
+// due returns list without the held databases that were checked recently. It removes from h the databases
+// whose owner is now correct.
 func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
 	maps.DeleteFunc(h, func(name string, _ heldOwner) bool {
-		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool { return d.Name == name && d.Now.Owner != d.Was.Owner })
+		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool {
+			return d.Name == name && d.Now.Owner != d.Was.Owner
+		})
 	})
 	return slices.DeleteFunc(list, func(d objectsync.Restore) bool {
 		x, held := h[d.Name]

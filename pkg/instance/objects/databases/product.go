@@ -28,7 +28,9 @@ func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
 	for _, d := range results[1].All() {
 		name := d.Text(tsql.DatabaseName)
 		// The level of a database that is closed or not online can be NULL.
-		if level := int(d.Int(tsql.CompatibilityLevel)); level > 0 && level < 10*ag.Major(p.Version) && len(p.OldLevels) < mostListed {
+		if level := int(d.Int(tsql.CompatibilityLevel)); level > 0 &&
+			level < 10*ag.Major(p.Version) &&
+			len(p.OldLevels) < mostListed {
 			p.OldLevels = append(p.OldLevels, ag.DatabaseLevel{Name: name, Level: level})
 		}
 		if d.Bool(tsql.DatabaseAutoClose) && len(p.AutoClose) < mostListed {

@@ -20,12 +20,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The record of databases lists the databases that were ever in the group, with their settings. The primary's instance manager updates it
-// from its server, and the secondaries copy it, so that each has the record when it is promoted.
+// The record of databases lists the databases that were ever in the group, with their settings. The primary's instance
+// manager updates it from its server, and the secondaries copy it, so that each has the record when it is promoted.
 
 const (
-	// askEvery is the number of rounds between two reads of the databases, or between two requests to other instance managers. A newly
-	// promoted primary reads in every round.
+	// askEvery is the number of rounds between two reads of the databases, or between two requests to other instance
+	// managers. A newly promoted primary reads in every round.
 	askEvery = 5
 	// recordTimeout bounds one round.
 	recordTimeout = 10 * time.Second
@@ -105,7 +105,8 @@ type recordKeeper struct {
 	record record
 	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
-	// ownerless holds the databases whose previous owner has no login here, each with the time since which only that login is missing.
+	// ownerless holds the databases whose previous owner has no login here, each with the time since
+	// which only that login is missing.
 	ownerless map[string]time.Duration
 	held      heldOwners
 	// own is the epoch of a primary without a Lease.
@@ -114,7 +115,8 @@ type recordKeeper struct {
 	logsAt time.Duration
 }
 
-// epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the record's epoch plus one.
+// epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
+// record's epoch plus one.
 func (k *recordKeeper) epoch() int64 {
 	if k.m.HasLease() {
 		return k.m.deps.LeaseState().GrantedEpoch
@@ -138,8 +140,8 @@ func (m *Maintainer) RecordRounds(ctx context.Context) {
 	}
 }
 
-// round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask is true in every
-// askEvery-th round.
+// round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask
+// is true in every askEvery-th round.
 func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	v := k.m.View.Snapshot()
 	if !v.Accepted || !v.Serving() || !v.LocalKnown {
@@ -187,8 +189,8 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	return nil
 }
 
-// look records the databases that are in the group and restores their settings. It skips those with a running task, which may remove them
-// from the group again.
+// look records the databases that are in the group and restores their settings. It skips those with a running task,
+// which may remove them from the group again.
 func (k *recordKeeper) look(ctx context.Context) error {
 	busy := k.m.deps.Busy()
 	seen, err := k.see(ctx)
@@ -232,20 +234,26 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	var seen []ag.SeenDatabase
 	restores := k.m.Objects.Get().Apart()
 	for _, row := range rows {
-		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) || k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) ||
+			k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 		seen = append(seen, ag.SeenDatabase{
-			Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily), Grouped: row.Bool(tsql.DatabaseGrouped),
+			Name:    row.Text(tsql.DatabaseName),
+			Family:  row.Text(tsql.DatabaseFamily),
+			Grouped: row.Bool(tsql.DatabaseGrouped),
 			DatabaseSettings: ag.DatabaseSettings{
-				Owner: hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)), Trustworthy: row.Bool(tsql.DatabaseTrustworthy), Chaining: row.Bool(tsql.DatabaseChaining),
+				Owner:       hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
+				Trustworthy: row.Bool(tsql.DatabaseTrustworthy),
+				Chaining:    row.Bool(tsql.DatabaseChaining),
 			},
 		})
 	}
 	return seen, nil
 }
 
-// collect merges the records of the other instance managers into this one, and marks it complete if all of them responded.
+// collect merges the records of the other instance managers into this one, and marks it complete if all
+// of them responded.
 func (k *recordKeeper) collect(ctx context.Context) error {
 	var silent []string
 	for _, r := range k.m.Replicas() {
@@ -257,12 +265,15 @@ func (k *recordKeeper) collect(ctx context.Context) error {
 			silent = append(silent, r.Name)
 			continue
 		}
-		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Merge(x, other) }); err != nil {
+		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+			return objectsync.Merge(x, other)
+		}); err != nil {
 			return err
 		}
 	}
 	if len(silent) > 0 {
-		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks", strings.Join(silent, ", "))
+		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks",
+			strings.Join(silent, ", "))
 	}
 	return k.m.BeginRecord()
 }
@@ -282,7 +293,8 @@ func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 	}
 	theirs.Wanted = nil
 	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		if !k.m.HasLease() { // without a Lease, accept the record of the current primary even if the local epoch is higher
+		// without a Lease, accept the record of the current primary even if the local epoch is higher
+		if !k.m.HasLease() {
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
 		return objectsync.Follow(x, theirs)

@@ -9,7 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// Retire records a database that a replacement has taken out of the group as deleted, so that the secondaries drop their copies.
+// Retire records a database that a replacement has taken out of the group as deleted, so that the
+// secondaries drop their copies.
 func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 	for _, d := range m.Record().Databases {
 		if d.Deleted && d.Name == name && d.Family == family {
@@ -20,8 +21,8 @@ func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 	return entry, record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, entry) })
 }
 
-// Holding returns the other replicas that respond and have a database under a name, in any state. known is false if there
-// are other replicas, and none responds.
+// Holding returns the other replicas that respond and have a database under a name, in any state. known is false if
+// there are other replicas, and none responds.
 func (m *Maintainer) Holding(ctx context.Context, name string) (replicas []string, known bool) {
 	others := 0
 	for _, r := range m.Replicas() {

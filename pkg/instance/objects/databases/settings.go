@@ -19,8 +19,8 @@ import (
 const OwnerPatience = 10 * time.Minute
 
 // restoreSettings applies the settings that databases had on the last primary: a seeded copy belongs to the login that
-// created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are not
-// applied again, because people may have changed them. After OwnerPatience the database keeps its current owner.
+// created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are
+// not applied again, because people may have changed them. After OwnerPatience the database keeps its current owner.
 func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
 	c, _, err := k.m.DialStrongest(ctx)
 	if err != nil {
@@ -34,7 +34,13 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 		now := k.m.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
 		if (ownerless && now-since >= OwnerPatience) || k.held.overruled(d) {
-			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
+			errs = append(errs, k.record.Enter(ag.RecordedDatabase{
+				Name:             d.Name,
+				Family:           d.Family,
+				Joined:           true,
+				Epoch:            epoch,
+				DatabaseSettings: d.Now,
+			}))
 			continue
 		}
 		c := c // the owner can be a login that only the inside of a contained group knows
@@ -58,7 +64,8 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
 			if held || err != nil {
-				// Do not turn these options on under the current owner: they can give the database's code more rights than it had.
+				// Do not turn these options on under the current owner: they can give the database's code
+				// more rights than it had.
 				d.Was.Trustworthy = d.Was.Trustworthy && d.Now.Trustworthy
 				d.Was.Chaining = d.Was.Chaining && d.Now.Chaining
 			} else {

@@ -32,7 +32,9 @@ func (s *survey) readStates(ctx context.Context) {
 		return
 	}
 	var all []ag.NotOnline
-	for _, state := range []ag.DatabaseState{ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline} {
+	for _, state := range []ag.DatabaseState{
+		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
+	} {
 		for _, row := range rows {
 			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(all) < mostNotOnline {
 				all = append(all, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})

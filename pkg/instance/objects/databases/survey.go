@@ -22,8 +22,8 @@ const (
 	mostOrphanDatabases = 50
 )
 
-// survey reads facts that are only reported: the server's collation and, except on a secondary, the users without a login. It queries the
-// catalogs from outside each database, so that no code in a database runs.
+// survey reads facts that are only reported: the server's collation and, except on a secondary, the users without a
+// login. It queries the catalogs from outside each database, so that no code in a database runs.
 type survey struct {
 	m *Maintainer
 	// session is a sysadmin session, because other sessions do not see all logins.
@@ -56,7 +56,8 @@ func (s *survey) round(ctx context.Context) {
 		return
 	}
 	// Skip the users on a new primary until its databases have had time to come online.
-	writable := s.m.Config.Group == "" || (v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
+	writable := s.m.Config.Group == "" ||
+		(v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
 	if !writable {
 		s.m.View.Update(func(v *local.View) {
 			v.Users = nil
@@ -106,8 +107,8 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	return err
 }
 
-// readUsers returns the users without a login. In a contained group, only the logins inside count for its databases, and those of both
-// sides for the others.
+// readUsers returns the users without a login. In a contained group, only the logins inside count for its databases,
+// and those of both sides for the others.
 func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, err error) {
 	group := s.m.Config.Containment()
 	read := map[string]bool{}
@@ -127,8 +128,8 @@ func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, e
 	return addUsers(ctx, users, read, c, inside)
 }
 
-// addUsers adds those of the databases that the first session lists, and that were not read yet. It skips a database that SQL Server
-// refuses to read.
+// addUsers adds those of the databases that the first session lists, and that were not read yet. It skips a database
+// that SQL Server refuses to read.
 func addUsers(ctx context.Context, users ag.Users, read map[string]bool, sessions ...mssql.Conn) (ag.Users, error) {
 	databases, err := mssql.Rows(sessions[0].Query(ctx, tsql.ReadableDatabases()))
 	if err != nil {

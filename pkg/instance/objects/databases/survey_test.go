@@ -38,7 +38,8 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	}
 	run("CREATE DATABASE [Alt]", "CREATE DATABASE [clean]",
 		"CREATE LOGIN [web]"+create, "CREATE LOGIN [old]"+create, "CREATE LOGIN [fine]"+create,
-		"USE [Alt]; CREATE USER [web]; CREATE USER [old]; CREATE USER [fine]; CREATE USER [inner] WITHOUT LOGIN; USE master",
+		"USE [Alt]; CREATE USER [web]; CREATE USER [old]; CREATE USER [fine]; "+
+			"CREATE USER [inner] WITHOUT LOGIN; USE master",
 		"DROP LOGIN [web]", "DROP LOGIN [old]", "CREATE LOGIN [web]"+create)
 	m.View.Update(func(v *local.View) {
 		v.Accepted = true
@@ -54,7 +55,13 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 			t.Errorf("%s: %s", when, diff)
 		}
 	}
-	orphans := &ag.Users{Orphans: []ag.DatabaseOrphans{{Database: "Alt", Users: []ag.Orphan{{User: "web", Login: "web"}, {User: "old"}}, Count: 2}}}
+	orphans := &ag.Users{
+		Orphans: []ag.DatabaseOrphans{{
+			Database: "Alt",
+			Users:    []ag.Orphan{{User: "web", Login: "web"}, {User: "old"}},
+			Count:    2,
+		}},
+	}
 	expect("at first", orphans)
 	if got := m.View.Snapshot().Collation; got != "SQL_Latin1_General_CP1_CI_AS" {
 		t.Errorf("the collation is %q", got)

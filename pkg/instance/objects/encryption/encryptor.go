@@ -42,14 +42,15 @@ type Deps struct {
 	Joining func() []string
 }
 
-// Encryptor carries out the policy on the primary or on an instance. Each step follows from what the server reports, so a new primary
-// continues where the last one stopped.
+// Encryptor carries out the policy on the primary or on an instance. Each step follows from what the server reports, so
+// a new primary continues where the last one stopped.
 type Encryptor struct {
 	*local.Server
 	deps Deps
 	last atomic.Pointer[reading]
 
-	// Only the loop uses the rest. failed has the last failure of each database, and tidy those without a leftover user.
+	// Only the loop uses the rest. failed has the last failure of each database, and tidy those without a
+	// leftover user.
 	failed map[string]failure
 	tidy   map[string]bool
 	// loginGone is true if the temporary login is known not to exist on this server.
@@ -126,12 +127,21 @@ func (e *Encryptor) Rounds(ctx context.Context) {
 }
 
 // round takes at most one step, and describes the state before it.
-func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPolicy, ignored []string, paused bool, r *reading) error {
+func (e *Encryptor) round(
+	ctx context.Context,
+	c mssql.Conn,
+	p ag.EncryptionPolicy,
+	ignored []string,
+	paused bool,
+	r *reading,
+) error {
 	names, err := e.deps.Certificates(ctx, c)
 	if err != nil {
 		return fmt.Errorf("cannot read the certificates: %w", err)
 	}
-	if newest := objectsync.NewestCertificate(p, names); !p.FromSecret && !paused && (newest == "" || newest == p.Replace) {
+	if newest := objectsync.NewestCertificate(p, names); !p.FromSecret &&
+		!paused &&
+		(newest == "" || newest == p.Replace) {
 		if err := e.createCertificate(ctx, c, objectsync.CertificateName(names[newest], rand.Text()[:8])); err != nil {
 			return fmt.Errorf("cannot create a certificate: %w", err)
 		}
@@ -143,8 +153,11 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 	acted := paused
 	backedUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
 	plans := objectsync.PlanTDE(p, databases, e.Config.Group != "", ignored)
-	// Databases that have not failed go first, then the oldest failure: many that fail would otherwise take every round.
-	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int { return cmp.Compare(e.failed[a.Name].at, e.failed[b.Name].at) })
+	// Databases that have not failed go first, then the oldest failure: many that fail would otherwise
+	// take every round.
+	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int {
+		return cmp.Compare(e.failed[a.Name].at, e.failed[b.Name].at)
+	})
 	for _, plan := range plans {
 		f, failed := e.failed[plan.Name]
 		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
@@ -163,7 +176,11 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 		r.add(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
 	}
 	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(
+			cmp.Compare(rank(a), rank(b)),
+			cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)),
+			cmp.Compare(a.Name, b.Name),
+		)
 	})
 	r.MorePending = max(len(r.Pending)-mostPending, 0)
 	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
@@ -240,7 +257,10 @@ func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name st
 }
 
 // databases also returns, by name, why a scan needs a person.
-func (e *Encryptor) databases(ctx context.Context, c mssql.Conn) (all []objectsync.TDE, halted map[string]string, _ error) {
+func (e *Encryptor) databases(
+	ctx context.Context,
+	c mssql.Conn,
+) (all []objectsync.TDE, halted map[string]string, _ error) {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
 	apart := objects.Apart()
@@ -254,9 +274,14 @@ func (e *Encryptor) databases(ctx context.Context, c mssql.Conn) (all []objectsy
 			isBeingRestored := slices.Contains(apart.Running, name) || objects.IsBeingReplaced(name)
 
 			all = append(all, objectsync.TDE{
-				Name: name, Online: row.Int("state") == 0, ReadOnly: row.Bool("is_read_only"), Grouped: row.Bool(tsql.DatabaseGrouped),
-				Apart: apart.Has(name), Busy: runsInitScripts || isJoining || isBeingRestored,
-				State: int(row.Int(tsql.EncryptionState)), Percent: int(row.Int(tsql.EncryptionPercent)),
+				Name:        name,
+				Online:      row.Int("state") == 0,
+				ReadOnly:    row.Bool("is_read_only"),
+				Grouped:     row.Bool(tsql.DatabaseGrouped),
+				Apart:       apart.Has(name),
+				Busy:        runsInitScripts || isJoining || isBeingRestored,
+				State:       int(row.Int(tsql.EncryptionState)),
+				Percent:     int(row.Int(tsql.EncryptionPercent)),
 				Certificate: strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
 			})
 			if d := &all[len(all)-1]; d.State != objectsync.Unencrypted && d.State != objectsync.Encrypted {

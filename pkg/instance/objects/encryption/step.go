@@ -19,10 +19,13 @@ import (
 // stepTimeout limits one step, and again the cleaning up after it.
 const stepTimeout = time.Minute
 
-// step runs one statement in a database as a temporary login, because DDL triggers of the database run with the session's rights.
+// step runs one statement in a database as a temporary login, because DDL triggers of the database run
+// with the session's rights.
 func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
 	if certificate == "" {
-		return errors.New("this server lacks the certificate in status.encryption; see the condition EncryptionKeysInSync")
+		return errors.New(
+			"this server lacks the certificate in status.encryption; see the condition EncryptionKeysInSync",
+		)
 	}
 	statement := map[objectsync.TDEStep]string{
 		objectsync.CreateEncryptionKey: tsql.CreateEncryptionKey(certificate),

@@ -61,8 +61,10 @@ func (j *job) look(ctx context.Context) (*database, error) {
 	}
 	row := rows[0]
 	d := &database{
-		created: row.Time(tsql.InitCreated).Format("2006-01-02T15:04:05.000"), sa: row.Text(tsql.DatabaseSA),
-		borrowed: row.Text(tsql.InitOwner) == j.login, grouped: row.Bool(tsql.DatabaseGrouped),
+		created:   row.Time(tsql.InitCreated).Format("2006-01-02T15:04:05.000"),
+		sa:        row.Text(tsql.DatabaseSA),
+		borrowed:  row.Text(tsql.InitOwner) == j.login,
+		grouped:   row.Bool(tsql.DatabaseGrouped),
 		restoring: mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseRestoring,
 	}
 	// A database that is still recovering must not pass for one without a record, so its error is returned.
@@ -80,7 +82,12 @@ func (j *job) look(ctx context.Context) (*database, error) {
 	return d, nil
 }
 
-func (j *job) do(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, progress func(string, int)) (ag.InitReport, error) {
+func (j *job) do(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	init ag.InitTask,
+	progress func(string, int),
+) (ag.InitReport, error) {
 	// An unfinished database is reported, and can be dropped, even if its scripts have made it impossible to clean up.
 	untidy := j.tidy(ctx)
 	d, err := j.look(ctx)
@@ -108,7 +115,9 @@ func (j *job) drop(ctx context.Context) error {
 		return err
 	}
 	if len(users) > 0 && users[0].Int(tsql.UsersColumn) > 0 {
-		return ag.NeedPerson(ag.ReasonInUse, "database %s is used by %d sessions, so it was not dropped; close them first", j.name, users[0].Int(tsql.UsersColumn))
+		return ag.NeedPerson(ag.ReasonInUse,
+			"database %s is used by %d sessions, so it was not dropped; close them first",
+			j.name, users[0].Int(tsql.UsersColumn))
 	}
 	// The database is in no group, so the role of this server does not matter.
 	if err := j.exec(ctx, tsql.DropDatabase("", j.name)); err != nil {
@@ -137,11 +146,17 @@ func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
 	defer cancel()
 	err := confined.Exec(ctx, j.r.DialSysadmin, j.name, batches...)
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
-		return &ag.Error{Kind: ag.ErrMsg, Number: e.Number, Message: "database " + j.name + " refuses the record of its init scripts"}
+		return &ag.Error{
+			Kind:    ag.ErrMsg,
+			Number:  e.Number,
+			Message: "database " + j.name + " refuses the record of its init scripts",
+		}
 	}
 	return err
 }
 
 func (j *job) exec(ctx context.Context, batch string) error {
-	return j.r.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) error { return mssql.ExecGuarded(ctx, c, batch) })
+	return j.r.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, c, batch)
+	})
 }

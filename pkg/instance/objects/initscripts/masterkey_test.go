@@ -19,7 +19,8 @@ func TestMasterKey_ComesBeforeTheScripts(t *testing.T) {
 		if r := b.must("plain", first, script); r.Failure == nil || r.Failure.Msg != 15581 {
 			t.Errorf("without a key: %+v", r)
 		}
-		if _, err := b.try("orders", ag.InitTask{Run: "1", MasterKey: "simple"}, script); err == nil || !strings.Contains(err.Error(), "too weak") {
+		if _, err := b.try("orders", ag.InitTask{Run: "1", MasterKey: "simple"}, script); err == nil ||
+			!strings.Contains(err.Error(), "too weak") {
 			t.Errorf("with a weak password: %v", err)
 		}
 		b.is("0", "SELECT COUNT(*) FROM sys.databases WHERE name = N'orders'")
@@ -34,7 +35,9 @@ func TestMasterKey_ComesBeforeTheScripts(t *testing.T) {
 			return nil
 		}
 		b.must("refused", keyed, script)
-		if r := b.must("refused", first); r.Started != 0 || r.Failure == nil || *r.Failure != (ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: 15118}) {
+		if r := b.must("refused", first); r.Started != 0 ||
+			r.Failure == nil ||
+			*r.Failure != (ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: 15118}) {
 			t.Errorf("when the server refuses the key: %+v", r)
 		}
 		b.clean()

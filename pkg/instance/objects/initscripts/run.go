@@ -22,7 +22,12 @@ import (
 const scriptTimeout = time.Hour
 
 // run creates the database and runs all scripts, up to the first that fails.
-func (j *job) run(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, progress func(string, int)) (ag.InitReport, error) {
+func (j *job) run(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	init ag.InitTask,
+	progress func(string, int),
+) (ag.InitReport, error) {
 	record := &initscript.Record{InitReport: ag.InitReport{Run: init.Run}, Open: true}
 	for i, content := range init.Scripts {
 		s, err := initscript.Read(j.name, content)
@@ -55,7 +60,13 @@ func (j *job) run(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, prog
 	return d.report(), cmp.Or(err, untidy, unseen)
 }
 
-func (j *job) scripts(ctx context.Context, record *initscript.Record, init ag.InitTask, password string, progress func(string, int)) error {
+func (j *job) scripts(
+	ctx context.Context,
+	record *initscript.Record,
+	init ag.InitTask,
+	password string,
+	progress func(string, int),
+) error {
 	d, err := j.look(ctx)
 	if err != nil || d == nil || !d.borrowed { // a person has created one in the meantime
 		return err
@@ -97,7 +108,12 @@ func (j *job) scripts(ctx context.Context, record *initscript.Record, init ag.In
 }
 
 // script runs one script in a session of its own. An error means that it was interrupted.
-func (j *job) script(ctx context.Context, s initscript.Script, password string, progress func(percent int)) (*ag.InitFailure, error) {
+func (j *job) script(
+	ctx context.Context,
+	s initscript.Script,
+	password string,
+	progress func(percent int),
+) (*ag.InitFailure, error) {
 	c, err := j.dial(ctx, password)
 	if err != nil {
 		return nil, err

@@ -20,7 +20,12 @@ import (
 const sweepEvery = 5 * time.Second
 
 // Create creates a database if it may be created, as the login that owner returns. It calls owner only then.
-type Create func(ctx context.Context, t ag.DatabaseTask, owner func(context.Context) (string, error), progress func(string, int)) error
+type Create func(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	owner func(context.Context) (string, error),
+	progress func(string, int),
+) error
 
 // Runner carries out the tasks of the kind init.
 type Runner struct {
@@ -99,7 +104,12 @@ func (r *Runner) claim(login string, w work) (release func(), busy <-chan struct
 }
 
 // Do carries out one task. The report is nil if there is an error.
-func (r *Runner) Do(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, progress func(string, int)) (*ag.InitReport, error) {
+func (r *Runner) Do(
+	ctx context.Context,
+	t ag.DatabaseTask,
+	init ag.InitTask,
+	progress func(string, int),
+) (*ag.InitReport, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	j := r.job(t.Name)
@@ -124,13 +134,16 @@ func (r *Runner) Do(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, pr
 	return &report, nil
 }
 
-// Adopt is called before another task uses a database, and returns its record. From then on an unfinished database can hold a
-// person's data, so it never counts as unfinished again.
+// Adopt is called before another task uses a database, and returns its record. From then on an unfinished database can
+// hold a person's data, so it never counts as unfinished again.
 func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error) {
 	j := r.job(name)
 	release, _ := r.claim(j.login, work{})
 	if release == nil {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "waiting for the init scripts of database " + name + " to end"}
+		return nil, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: "waiting for the init scripts of database " + name + " to end",
+		}
 	}
 	defer release()
 	d, err := j.look(ctx)

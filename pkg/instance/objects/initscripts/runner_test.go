@@ -126,7 +126,11 @@ func TestScripts_RunOnceAsTheOwnerAndLeaveNothing(t *testing.T) {
 			}
 			return nil
 		}
-		scripts := []string{table + "\nGO\n" + trigger, "INSERT dbo.t SELECT IS_SRVROLEMEMBER('sysadmin') + 1\nGO 5\n:on error ignore\nSELECT 1/0\nGO\nINSERT dbo.t VALUES (1)"}
+		scripts := []string{
+			table + "\nGO\n" + trigger,
+			"INSERT dbo.t SELECT IS_SRVROLEMEMBER('sysadmin') + 1\nGO 5\n:on error ignore\nSELECT 1/0\nGO\n" +
+				"INSERT dbo.t VALUES (1)",
+		}
 		for range 2 {
 			if r := b.must("a]b", first, scripts...); r.State != ag.InitFinished || r.Ended != 2 {
 				t.Errorf("%+v", r)
@@ -147,7 +151,9 @@ func TestOwner_ChangesOnlyWhileNoTriggerIsEnabled(t *testing.T) {
 		b := newBench(t)
 		var seen []string
 		b.before = func(batch string) error {
-			for _, part := range []string{"SINGLE_USER", "DISABLE TRIGGER ALL", "ALTER AUTHORIZATION", "MULTI_USER", "ENABLE TRIGGER"} {
+			for _, part := range []string{
+				"SINGLE_USER", "DISABLE TRIGGER ALL", "ALTER AUTHORIZATION", "MULTI_USER", "ENABLE TRIGGER",
+			} {
 				if strings.Contains(batch, part) {
 					seen = append(seen, part)
 				}
@@ -155,7 +161,8 @@ func TestOwner_ChangesOnlyWhileNoTriggerIsEnabled(t *testing.T) {
 			return nil
 		}
 		b.must("d", first, trigger)
-		if got, want := strings.Join(seen, ", "), "SINGLE_USER, DISABLE TRIGGER ALL, ALTER AUTHORIZATION, MULTI_USER, ENABLE TRIGGER"; got != want {
+		if got, want := strings.Join(seen, ", "),
+			"SINGLE_USER, DISABLE TRIGGER ALL, ALTER AUTHORIZATION, MULTI_USER, ENABLE TRIGGER"; got != want {
 			t.Errorf("sent %s, want %s", got, want)
 		}
 	})
@@ -169,14 +176,21 @@ func TestFailures_HaveALineAndANumber(t *testing.T) {
 			script string
 			want   ag.InitFailure
 		}{
-			{script: "SELECT 1\nGO\n:setvar a b\nSELECT 2\n:setvar c d\nCREATE LOGIN x WITH PASSWORD = 'Hidden;Passw0rd'", want: ag.InitFailure{Cause: ag.InitError, Line: 6, Msg: 15247}},
+			{
+				script: "SELECT 1\nGO\n:setvar a b\nSELECT 2\n:setvar c d\n" +
+					"CREATE LOGIN x WITH PASSWORD = 'Hidden;Passw0rd'",
+				want: ag.InitFailure{Cause: ag.InitError, Line: 6, Msg: 15247},
+			},
 			{script: "EXEC ('CREATE DATABASE other')", want: ag.InitFailure{Cause: ag.InitError, Line: 1, Msg: 262}},
 			{script: "BEGIN TRAN; INSERT dbo.t VALUES (1)", want: ag.InitFailure{Cause: ag.InitOpenTransaction}},
 		} {
 			name := fmt.Sprint("d", i)
 			b.must(name, first, table, x.script, "INSERT dbo.t VALUES (1)")
 			// The second task has other scripts, and must only look.
-			if r := b.must(name, first, "INSERT dbo.t VALUES (1)"); r.State != ag.InitUnfinished || r.Started != 2 || r.Failure == nil || *r.Failure != x.want {
+			if r := b.must(name, first, "INSERT dbo.t VALUES (1)"); r.State != ag.InitUnfinished ||
+				r.Started != 2 ||
+				r.Failure == nil ||
+				*r.Failure != x.want {
 				t.Errorf("%q: %+v, %+v", x.script, r, r.Failure)
 			}
 			b.is("0", "SELECT COUNT(*) FROM "+name+".dbo.t")
@@ -198,7 +212,12 @@ func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 		for _, x := range []struct {
 			name, run string
 			want      ag.InitState
-		}{{name: "theirs", run: "1", want: ag.InitForeign}, {name: "adopted", run: "1", want: ag.InitKept}, {name: "failed", run: "2", want: ag.InitUnfinished}, {name: "failed", run: "1", want: ag.InitAbsent}} {
+		}{
+			{name: "theirs", run: "1", want: ag.InitForeign},
+			{name: "adopted", run: "1", want: ag.InitKept},
+			{name: "failed", run: "2", want: ag.InitUnfinished},
+			{name: "failed", run: "1", want: ag.InitAbsent},
+		} {
 			if r := b.must(x.name, ag.InitTask{Run: x.run, Drop: true}); r.State != x.want {
 				t.Errorf("%+v: %+v", x, r)
 			}

@@ -16,7 +16,8 @@ import (
 // tidy gives the database to sa and drops the temporary login, if there is one. It can be repeated after any step.
 func (j *job) tidy(ctx context.Context) error {
 	logins, err := j.r.SysadminRows(ctx, statementTimeout, tsql.InitLogins())
-	if err != nil || !slices.ContainsFunc(logins, func(l mssql.Row) bool { return l.Text(tsql.LoginColumn) == j.login }) {
+	if err != nil ||
+		!slices.ContainsFunc(logins, func(l mssql.Row) bool { return l.Text(tsql.LoginColumn) == j.login }) {
 		return err
 	}
 	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
@@ -32,8 +33,8 @@ func (j *job) tidy(ctx context.Context) error {
 	return local.AfterLogout(ctx, func() error { return j.exec(ctx, tsql.DropLogin(ag.Login{Name: j.login})) })
 }
 
-// handOver changes the owner. That needs rights on the server and fires DDL triggers, so those of the scripts are disabled
-// for that time.
+// handOver changes the owner. That needs rights on the server and fires DDL triggers, so those of the scripts are
+// disabled for that time.
 func (j *job) handOver(ctx context.Context, d *database) error {
 	triggers, err := j.r.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.name))
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 // TaskTimeout ends before the deadline of the operator's request.
 const TaskTimeout = 4 * time.Second
 
-// Export carries out an [ag.ExportTask]. The private key is encrypted with a new password, and exists only in the answer.
+// Export carries out an [ag.ExportTask]. The private key is encrypted with a new password, and exists
+// only in the answer.
 func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.CertificateTask, _ error) {
 	password, err := local.RandomPassword()
 	if err != nil {
@@ -36,11 +37,19 @@ func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			return err
 		}
-		if row == nil || len(row.Bytes(tsql.CertificatePrivateKey)) == 0 { // a message of the server is dropped: it can quote the password
-			return fmt.Errorf("the server does not export the private key of certificate %s. If a password protects it, run there: %s. "+
-				"Otherwise create the certificate on the other replicas from your backup of it", name, tsql.ProtectByMasterKeyManually(name))
+		// a message of the server is dropped: it can quote the password
+		if row == nil || len(row.Bytes(tsql.CertificatePrivateKey)) == 0 {
+			return fmt.Errorf("the server does not export the private key of certificate %s. "+
+				"If a password protects it, run there: %s. "+
+				"Otherwise create the certificate on the other replicas from your backup of it",
+				name, tsql.ProtectByMasterKeyManually(name))
 		}
-		out = &ag.CertificateTask{Name: name, Certificate: row.Bytes(tsql.ExportedColumn), PrivateKey: row.Bytes(tsql.CertificatePrivateKey), Password: ag.Password(password)}
+		out = &ag.CertificateTask{
+			Name:        name,
+			Certificate: row.Bytes(tsql.ExportedColumn),
+			PrivateKey:  row.Bytes(tsql.CertificatePrivateKey),
+			Password:    ag.Password(password),
+		}
 		return nil
 	})
 	return out, err

@@ -17,8 +17,13 @@ import (
 // copiedWithin is how long a database that joins waits for the operator to copy its certificate, before it says so.
 const copiedWithin = 20 * time.Second
 
-// Await returns nil when no other replica is known to lack the certificate of a database that is about to join. others asks them.
-func (k *Keeper) Await(ctx context.Context, database string, others func(context.Context, string) []objectsync.Elsewhere) error {
+// Await returns nil when no other replica is known to lack the certificate of a database that is about to
+// join. others asks them.
+func (k *Keeper) Await(
+	ctx context.Context,
+	database string,
+	others func(context.Context, string) []objectsync.Elsewhere,
+) error {
 	if k.Status() == nil { // the operator knows of no certificate either
 		return nil
 	}
@@ -43,7 +48,8 @@ func (k *Keeper) Await(ctx context.Context, database string, others func(context
 		case k.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
 			return nil
 		default:
-			return ag.NeedPerson(ag.ReasonCertificateMissing, "the database joins when %s has reached %s. To see why it has not: %s",
+			return ag.NeedPerson(ag.ReasonCertificateMissing,
+				"the database joins when %s has reached %s. To see why it has not: %s",
 				need, strings.Join(lacking, " and "), advice.For(k.Config.Namespace, k.Config.Name).Status())
 		}
 	}

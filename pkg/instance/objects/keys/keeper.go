@@ -63,7 +63,10 @@ func (k *Keeper) Rounds(ctx context.Context) {
 		if err == nil {
 			_, err = k.read(ctx, c)
 		}
-		if now := k.Clock.Now().Mono; err == nil && now >= nextHistory && k.Config.Group != "" && len(k.Status().Held) > 0 {
+		if now := k.Clock.Now().Mono; err == nil &&
+			now >= nextHistory &&
+			k.Config.Group != "" &&
+			len(k.Status().Held) > 0 {
 			nextHistory, err = now+historyEvery, k.readHistory(ctx, c)
 		}
 		if ctx.Err() == nil {
@@ -103,8 +106,9 @@ func thumbprintOf(row mssql.Row) string {
 	return strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
 }
 
-// read publishes a new reading, and returns the names of the certificates by thumbprint. A certificate that was once needed stays
-// so until a person drops it, because backups and the transaction log outlive a rotation. The volume remembers those.
+// read publishes a new reading, and returns the names of the certificates by thumbprint. A certificate
+// that was once needed stays so until a person drops it, because backups and the transaction log outlive
+// a rotation. The volume remembers those.
 func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
 	select {
 	case k.turn <- struct{}{}:
@@ -127,7 +131,9 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	for _, n := range keys.Needed {
 		keep = append(keep, n.Thumbprint)
 	}
-	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(t string) bool { return !slices.Contains(keep, t) && !slices.Contains(before, t) })
+	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(t string) bool {
+		return !slices.Contains(keep, t) && !slices.Contains(before, t)
+	})
 	if !slices.Equal(kept, before) {
 		if err = k.Objects.Update(func(o *volume.Objects) { o.Certificates = kept }); err != nil {
 			err = fmt.Errorf("record the certificates that are needed: %w", err)
@@ -137,12 +143,19 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 		keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t})
 	}
 	if t := keys.Newest.Thumbprint; t != "" && !slices.Contains(kept, t) {
-		keys.Needed, kept = append(keys.Needed, ag.CertificateNeed{Thumbprint: t, Unused: true}), append(slices.Clip(kept), t)
+		keys.Needed, kept = append(keys.Needed, ag.CertificateNeed{
+			Thumbprint: t,
+			Unused:     true,
+		}), append(slices.Clip(kept), t)
 	}
-	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool { return slices.Contains(kept, t) })) // a cut spares those
+	// a cut spares those
+	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool {
+		return slices.Contains(kept, t)
+	}))
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > mostKeys
 	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > mostKeys
-	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = first(keys.Held), first(keys.Needed), first(keys.MasterKeys), first(keys.Passwords)
+	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = first(keys.Held), first(keys.Needed),
+		first(keys.MasterKeys), first(keys.Passwords)
 	k.last.Store(&keys)
 	return names, err
 }
@@ -168,12 +181,19 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	}
 	for _, row := range sets[1].All() {
 		if t := thumbprintOf(row); t != "" {
-			keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t, Database: row.Text(tsql.DatabaseName), Grouped: row.Bool(tsql.DatabaseGrouped)})
+			keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{
+				Thumbprint: t,
+				Database:   row.Text(tsql.DatabaseName),
+				Grouped:    row.Bool(tsql.DatabaseGrouped),
+			})
 		}
 	}
 	for _, row := range sets[2].All() {
 		if !row.Null(tsql.KeyFamily) {
-			keys.MasterKeys = append(keys.MasterKeys, ag.MasterKey{Database: row.Text(tsql.DatabaseName), Family: row.Text(tsql.KeyFamily)})
+			keys.MasterKeys = append(keys.MasterKeys, ag.MasterKey{
+				Database: row.Text(tsql.DatabaseName),
+				Family:   row.Text(tsql.KeyFamily),
+			})
 		}
 	}
 	for _, row := range sets[3].All() {

@@ -33,7 +33,11 @@ func ReportMasterKey(ctx context.Context, srv *local.Server, database string) (*
 	if len(rows) == 0 {
 		return nil, errNoDatabase
 	}
-	return &ag.MasterKeyReport{Family: rows[0].Text(tsql.KeyFamily), Grouped: rows[0].Bool(tsql.DatabaseGrouped), Modified: rows[0].Text(tsql.KeyModified)}, nil
+	return &ag.MasterKeyReport{
+		Family:   rows[0].Text(tsql.KeyFamily),
+		Grouped:  rows[0].Bool(tsql.DatabaseGrouped),
+		Modified: rows[0].Text(tsql.KeyModified),
+	}, nil
 }
 
 // CheckPasswordPolicy refuses a password with which SQL Server would create no key.
@@ -41,8 +45,9 @@ func CheckPasswordPolicy(password ag.Password) error {
 	if local.CheckPolicy(string(password)) == nil {
 		return nil
 	}
-	return ag.NeedPerson(ag.ReasonMasterKeyBlocked, "the password is too weak for a new master key; put one into the Secret that has 8 to 128 characters "+
-		"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
+	return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+		"the password is too weak for a new master key; put one into the Secret that has 8 to 128 characters "+
+			"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
 }
 
 // DoMasterKeyTask carries out a task. Only the primary has a report.
@@ -83,8 +88,9 @@ func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask)
 	}
 	err := confined.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
 	if mssql.AsError(err).Has(tsql.MsgKeyTrigger) {
-		return ag.NeedPerson(ag.ReasonMasterKeyBlocked, "database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
-			"disable the trigger until the key exists, or create the key yourself", t.Database)
+		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+			"database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
+				"disable the trigger until the key exists, or create the key yourself", t.Database)
 	}
 	return withoutText("CREATE MASTER KEY", err)
 }
@@ -94,8 +100,10 @@ func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterK
 		return c.Exec(ctx, tsql.ProveMasterKeyPassword(t.Database, t.Password).Text())
 	})
 	if mssql.AsError(err).Has(msgWrongPassword) {
-		return ag.NeedPerson(ag.ReasonMasterKeyBlocked, "the password in the Secret does not open the master key of database %s, so nothing was changed; "+
-			"put the key's password into the Secret, or add the new one to the key with ALTER MASTER KEY ADD ENCRYPTION BY PASSWORD", t.Database)
+		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+			"the password in the Secret does not open the master key of database %s, so nothing was changed; "+
+				"put the key's password into the Secret, or add the new one to the key with ALTER MASTER KEY ADD "+
+				"ENCRYPTION BY PASSWORD", t.Database)
 	}
 	return withoutText("OPEN MASTER KEY", err)
 }
@@ -106,7 +114,8 @@ func storeMasterKeyPassword(ctx context.Context, dial confined.Dial, t ag.Master
 		return err
 	}
 	defer func() { _ = c.Close() }()
-	if err = c.Exec(ctx, tsql.StoreMasterKeyPassword(t.Database, t.Password).Text()); mssql.AsError(err).Has(msgStoredAlready) {
+	if err = c.Exec(ctx,
+		tsql.StoreMasterKeyPassword(t.Database, t.Password).Text()); mssql.AsError(err).Has(msgStoredAlready) {
 		return nil
 	}
 	return withoutText("sp_control_dbmasterkey_password", err)

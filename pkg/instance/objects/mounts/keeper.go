@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// roundEvery is the pause between two readings of the configuration file, and retryEvery that after a failed move of tempdb.
+	// roundEvery is the pause between two readings of the configuration file, and retryEvery that after a
+	// failed move of tempdb.
 	roundEvery = 2 * time.Second
 	retryEvery = 30 * time.Second
 	// moveTimeout limits the statements that move tempdb.
@@ -89,8 +90,8 @@ func (k *Keeper) wants(kind v1alpha1.VolumeKind) bool {
 	return k.Options.Mounts(kind) && slices.Contains(k.wanted, kind)
 }
 
-// AtStart places tempdb before a server that has just started counts as ready. It returns true if the server must restart first, which
-// it does once in a run at most. A failure leaves tempdb where it is, and the server runs.
+// AtStart places tempdb before a server that has just started counts as ready. It returns true if the server must
+// restart first, which it does once in a run at most. A failure leaves tempdb where it is, and the server runs.
 func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -103,7 +104,9 @@ func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 		return false
 	}
 	files, moved := k.tryTempDB(ctx, c)
-	k.elsewhere = slices.ContainsFunc(files, func(f tempFile) bool { return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path) })
+	k.elsewhere = slices.ContainsFunc(files, func(f tempFile) bool {
+		return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
+	})
 	if files != nil {
 		k.removeOld(files)
 	}
@@ -171,7 +174,9 @@ func (k *Keeper) followTempDB(ctx context.Context, r *report) {
 	case a.err != nil:
 		r.problems = append(r.problems, "tempdb cannot be moved: "+a.err.Error())
 	case onVolume && k.elsewhere:
-		r.problems = append(r.problems, "tempdb uses its volume after the next restart: "+advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
+		r.problems = append(r.problems,
+			"tempdb uses its volume after the next restart: "+
+				advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
 	case mounted && !onVolume:
 		r.released = append(r.released, string(v1alpha1.VolumeTempDB))
 	}
@@ -195,7 +200,9 @@ func (k *Keeper) followSpool(r *report) {
 	case n == 0 && err == nil:
 		r.released = append(r.released, string(v1alpha1.VolumeBackup))
 	case now-*k.spoolLeft >= uploadPatience:
-		r.problems = append(r.problems, "the backup volume stays mounted, because backups on it may not be in the store yet. "+
-			"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc", v1alpha1.VolumeBackup.ClaimName(k.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))
+		r.problems = append(r.problems,
+			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
+				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",
+				v1alpha1.VolumeBackup.ClaimName(k.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))
 	}
 }

@@ -31,7 +31,11 @@ var names = []string{"tempdev", "templog", "tempdev2"}
 func (c *catalog) Close() error { return nil }
 
 func (c *catalog) Query(context.Context, string) ([]mssql.Result, error) {
-	r := mssql.Result{Columns: []string{tsql.TempFileID, tsql.TempFileIsLog, tsql.TempFileName, tsql.TempFilePath, tsql.TempFilePages}}
+	r := mssql.Result{
+		Columns: []string{
+			tsql.TempFileID, tsql.TempFileIsLog, tsql.TempFileName, tsql.TempFilePath, tsql.TempFilePages,
+		},
+	}
 	for i, path := range c.paths {
 		r.Rows = append(r.Rows, []any{int64(i + 1), int64(i % 2), names[i], path, c.pages})
 	}
@@ -56,7 +60,8 @@ type rig struct {
 func newRig(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) *rig {
 	t.Helper()
 	srv, _ := instancetest.NewServer(t, t.TempDir())
-	srv.Options.Volumes, srv.Options.VolumesDir, srv.Options.ConfigFile = kinds, t.TempDir(), filepath.Join(t.TempDir(), "instance.json")
+	srv.Options.Volumes, srv.Options.VolumesDir, srv.Options.ConfigFile = kinds, t.TempDir(),
+		filepath.Join(t.TempDir(), "instance.json")
 	srv.Config.Volumes = kinds
 	r := &rig{t: t, server: &catalog{pages: 1}}
 	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return r.server, nil }
@@ -107,7 +112,8 @@ func (r *rig) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
 
 func (r *rig) wantAllIn(kind v1alpha1.VolumeKind) {
 	r.t.Helper()
-	if slices.ContainsFunc(r.server.paths, func(p string) bool { return filepath.Dir(p) != r.folder(kind) }) || len(slices.Compact(slices.Clone(r.server.paths))) != 3 {
+	if slices.ContainsFunc(r.server.paths, func(p string) bool { return filepath.Dir(p) != r.folder(kind) }) ||
+		len(slices.Compact(slices.Clone(r.server.paths))) != 3 {
 		r.t.Errorf("tempdb is not on the %s volume: %v", kind, r.server.paths)
 	}
 }
@@ -164,7 +170,8 @@ func TestKeeper_LeavesTempDBWhereItIsIfItDoesNotFit(t *testing.T) {
 		t.Error("it restarts")
 	}
 	r.wantAllIn(v1alpha1.VolumeData)
-	if _, problems := r.spec(v1alpha1.VolumeTempDB); !strings.Contains(problems, "kubectl mssql resize ag1 --tempdb-storage") {
+	if _, problems := r.spec(v1alpha1.VolumeTempDB); !strings.Contains(problems,
+		"kubectl mssql resize ag1 --tempdb-storage") {
 		t.Errorf("problems: %q", problems)
 	}
 }
@@ -177,11 +184,14 @@ func TestKeeper_ReleasesTheBackupVolumeOnlyWhenNothingWaitsOnIt(t *testing.T) {
 			t.Error("a volume of the spec is released")
 		}
 		r.waiting = 1
-		if released, problems := r.spec(); released+problems != "" || !strings.HasPrefix(r.deps.Spool.Path("out/a/1.trn"), r.Options.DataDir) {
-			t.Errorf("while a backup waits: %q, %q, new files go to %s", released, problems, r.deps.Spool.Path("out/a/1.trn"))
+		if released, problems := r.spec(); released+problems != "" ||
+			!strings.HasPrefix(r.deps.Spool.Path("out/a/1.trn"), r.Options.DataDir) {
+			t.Errorf("while a backup waits: %q, %q, new files go to %s",
+				released, problems, r.deps.Spool.Path("out/a/1.trn"))
 		}
 		<-time.After(uploadPatience)
-		if released, problems := r.spec(); released != "" || !strings.Contains(problems, "kubectl annotate pvc backup-ag1-0") {
+		if released, problems := r.spec(); released != "" ||
+			!strings.Contains(problems, "kubectl annotate pvc backup-ag1-0") {
 			t.Errorf("after a long wait: %q, %q", released, problems)
 		}
 		r.waiting = 0

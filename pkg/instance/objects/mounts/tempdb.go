@@ -28,7 +28,8 @@ type tempFile struct {
 	bytes      int64
 }
 
-// fileName depends only on the file's number, so that no two files get one path, and none gets that of a user's database.
+// fileName depends only on the file's number, so that no two files get one path, and none gets that of a
+// user's database.
 func (f tempFile) fileName() string {
 	switch {
 	case f.id == 1:
@@ -51,15 +52,18 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 	}
 	for _, row := range results[0].All() {
 		files = append(files, tempFile{
-			id: row.Int(tsql.TempFileID), isLog: row.Int(tsql.TempFileIsLog) == 1, name: row.Text(tsql.TempFileName),
-			path: filepath.Clean(row.Text(tsql.TempFilePath)), bytes: row.Int(tsql.TempFilePages) * pageBytes,
+			id:    row.Int(tsql.TempFileID),
+			isLog: row.Int(tsql.TempFileIsLog) == 1,
+			name:  row.Text(tsql.TempFileName),
+			path:  filepath.Clean(row.Text(tsql.TempFilePath)),
+			bytes: row.Int(tsql.TempFilePages) * pageBytes,
 		})
 	}
 	return files, nil
 }
 
-// placeTempDB moves all files of tempdb to its volume or, unless onVolume is true, those that are there to the data volume. It returns
-// the files as they were before, and those of them that it has moved.
+// placeTempDB moves all files of tempdb to its volume or, unless onVolume is true, those that are there to the data
+// volume. It returns the files as they were before, and those of them that it has moved.
 func (k *Keeper) placeTempDB(ctx context.Context, c mssql.Conn, onVolume bool) (files, moved []tempFile, err error) {
 	own := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
 	kind := v1alpha1.VolumeTempDB
@@ -71,7 +75,9 @@ func (k *Keeper) placeTempDB(ctx context.Context, c mssql.Conn, onVolume bool) (
 	if files, err = readTempFiles(ctx, c); err != nil {
 		return nil, nil, err
 	}
-	misplaced := slices.DeleteFunc(slices.Clone(files), func(f tempFile) bool { return isBelow(own, f.path) == onVolume })
+	misplaced := slices.DeleteFunc(slices.Clone(files), func(f tempFile) bool {
+		return isBelow(own, f.path) == onVolume
+	})
 	if len(misplaced) == 0 {
 		return files, nil, nil
 	}

@@ -22,7 +22,11 @@ func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask)
 	thumbprint = t.Thumbprint()
 	w := SetWriter{Conn: c}
 	err = w.Certificates(ctx, []serverset.Certificate{{
-		Name: cmp.Or(t.Name, spareName(thumbprint)), Thumbprint: thumbprint, Public: hexOf(t.DER()), Private: hexOf(t.PrivateKey), Password: t.Password,
+		Name:       cmp.Or(t.Name, spareName(thumbprint)),
+		Thumbprint: thumbprint,
+		Public:     hexOf(t.DER()),
+		Private:    hexOf(t.PrivateKey),
+		Password:   t.Password,
 	}})
 	if err == nil && len(w.Refused) > 0 {
 		err = errors.New(strings.ReplaceAll(strings.Join(w.Refused, "; "), notRestored, " is not created: ") +
@@ -47,5 +51,6 @@ func proveKey(ctx context.Context, c mssql.Conn, t ag.CertificateTask) error {
 	return err
 }
 
-// spareName is for a certificate that comes without a name, or whose name another one has. Databases know only the thumbprint.
+// spareName is for a certificate that comes without a name, or whose name another one has. Databases know
+// only the thumbprint.
 func spareName(thumbprint string) string { return "imported_" + thumbprint }

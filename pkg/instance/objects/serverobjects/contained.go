@@ -19,19 +19,25 @@ import (
 
 // SQL Server replicates the logins and jobs inside a contained group. What is left to do is to get logins in there.
 
-// insidePatience is how long the inside of a group may be unreachable before that is reported. A new primary must recover it first.
+// insidePatience is how long the inside of a group may be unreachable before that is reported. A new
+// primary must recover it first.
 const insidePatience = time.Minute
 
-// dialInside opens the session for the logins of applications. It waits for a restore, whose logins must be there first.
+// dialInside opens the session for the logins of applications. It waits for a restore, whose logins must
+// be there first.
 func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
 	if cp.Restoring != nil && cp.Restoring() {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "waiting for the logins of the contained group to be restored"}
+		return nil, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: "waiting for the logins of the contained group to be restored",
+		}
 	}
 	return cp.DialInside(ctx)
 }
 
-// Admit copies the server's logins that have a user in a database into the contained group. Call it before the database joins, when
-// they lose access to it. It changes no login that the group has, and returns one sentence for each that it could not copy.
+// Admit copies the server's logins that have a user in a database into the contained group. Call it
+// before the database joins, when they lose access to it. It changes no login that the group has, and
+// returns one sentence for each that it could not copy.
 func (cp *Copier) Admit(ctx context.Context, database string) (refused []string, err error) {
 	outside := cp.NewSysadminSession()
 	inside := local.SessionOf(cp.dialInside)
@@ -79,7 +85,8 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	return c, server.Logins, err
 }
 
-// InsideRounds keeps, on the primary of a contained group, the login of the instance managers and the password of sa, until ctx ends.
+// InsideRounds keeps, on the primary of a contained group, the login of the instance managers and the
+// password of sa, until ctx ends.
 // The group's sa is a copy from the day of its creation: without this, a password would stay valid after its rotation.
 func (cp *Copier) InsideRounds(ctx context.Context) {
 	var applied ag.Login
@@ -151,12 +158,17 @@ func (cp *Copier) followSA(ctx context.Context, outside ag.Login) error {
 	return nil
 }
 
-// DefaultDatabases gives the logins that [SetWriter.Logins] has left with master their default databases, where those exist now.
+// DefaultDatabases gives the logins that [SetWriter.Logins] has left with master their default databases,
+// where those exist now.
 func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error {
 	here, err := readLogins(ctx, w.Conn)
 	for _, l := range all {
 		has, exists := counterpart(here.Logins, l)
-		if err == nil && exists && has.Database == "master" && l.Database != has.Database && slices.Contains(here.Databases, l.Database) {
+		if err == nil &&
+			exists &&
+			has.Database == "master" &&
+			l.Database != has.Database &&
+			slices.Contains(here.Databases, l.Database) {
 			want := has
 			want.Database = l.Database
 			err = w.check("the default database of login "+l.Name, execSecret(ctx, w.Conn, tsql.ChangeLogin(has, want)))

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out the
-// tasks for the logins of applications.
+// Copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out
+// the tasks for the logins of applications.
 type Copier struct {
 	*local.Server
 	leaseState func() lease.State
@@ -31,8 +31,8 @@ type Copier struct {
 	objects sync.Map
 	// verified spares the tasks for logins the hashing of a password that has not changed.
 	verified verifiedPasswords
-	// Restored returns the name of the SQLServerLogin that had a login on the server from whose backups it came, or "". Set it before
-	// the loops start.
+	// Restored returns the name of the SQLServerLogin that had a login on the server from whose backups it came, or "".
+	// Set it before the loops start.
 	Restored func(sid string) string
 	// Restoring reports whether a contained group has yet to get its logins from backups. It can be nil.
 	Restoring func() bool
@@ -40,10 +40,17 @@ type Copier struct {
 	insideProblem, otherKey atomic.Pointer[string]
 }
 
-// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyRounds, and AwaitLogins and
-// SyncNow return immediately.
+// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyRounds, and
+// AwaitLogins and SyncNow return immediately.
 func NewCopier(server *local.Server, leaseState func() lease.State, others Lister) *Copier {
-	cp := &Copier{Server: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue(), windowsTasks: task.NewQueue()}
+	cp := &Copier{
+		Server:       server,
+		leaseState:   leaseState,
+		lists:        others,
+		roundAsked:   make(chan chan struct{}),
+		loginTasks:   task.NewQueue(),
+		windowsTasks: task.NewQueue(),
+	}
 	cp.Restored = func(string) string { return "" }
 	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
 	return cp

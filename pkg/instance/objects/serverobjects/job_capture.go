@@ -18,8 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Each server has its own change data capture jobs with their own settings. A new primary needs those of the previous primary: without a
-// capture job changes are missed, and a cleanup job with a shorter retention deletes changes that consumers still need.
+// Each server has its own change data capture jobs with their own settings. A new primary needs those of the previous
+// primary: without a capture job changes are missed, and a cleanup job with a shorter retention deletes changes that
+// consumers still need.
 
 // lastCapture returns the recorded change data capture jobs of the most recent primary.
 func (jc *jobCopier) lastCapture() objectsync.Capture {
@@ -46,7 +47,8 @@ func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serv
 	}
 	var errs []error
 	if len(seen.closed) > 0 {
-		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s", objectsync.Some(seen.closed)))
+		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s",
+			objectsync.Some(seen.closed)))
 	}
 	for _, database := range seen.captured {
 		if err := jc.captureIn(ctx, c, seen, database); err != nil {
@@ -67,8 +69,8 @@ func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJob
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
 }
 
-// runCapture creates the capture job of a database, or updates it and starts it if it is enabled. It does so even if the previous primary's
-// settings are unknown.
+// runCapture creates the capture job of a database, or updates it and starts it if it is enabled. It does so even if
+// the previous primary's settings are unknown.
 func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
 	if job == "" {
@@ -85,7 +87,8 @@ func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJo
 	return startJob(ctx, c, job) // the job stopped when this server last lost the primary role
 }
 
-// runCleanup configures the cleanup job of a database as on the previous primary, so that it deletes no change that was to be kept.
+// runCleanup configures the cleanup job of a database as on the previous primary, so that it deletes no
+// change that was to be kept.
 func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	runs := false
 	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
@@ -93,7 +96,8 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 		return nil
 	case objectsync.CleanupUnknown:
 		want.Retention = 4320
-		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept them. Run this on the new one, with your number of minutes: %s",
+		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept "+
+			"them. Run this on the new one, with your number of minutes: %s",
 			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
 	case objectsync.CleanupAdd:
 		return c.Exec(ctx, tsql.AddCaptureJob(want))

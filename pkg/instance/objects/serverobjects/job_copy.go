@@ -20,10 +20,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Jobs and messages are copied like logins, in the same rounds. A job must run only on the primary, so its copies are disabled, and each
-// server records which of them to enable when it is promoted.
+// Jobs and messages are copied like logins, in the same rounds. A job must run only on the primary, so its copies are
+// disabled, and each server records which of them to enable when it is promoted.
 
-// jobsInterval is how often the primary reads its jobs and messages, which are larger than logins and change less often.
+// jobsInterval is how often the primary reads its jobs and messages, which are larger than logins and
+// change less often.
 const jobsInterval = 15 * time.Second
 
 // jobsWork limits the time that the primary spends on jobs and messages in one round.
@@ -67,7 +68,9 @@ func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 }
 
 func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
-	if o := jc.Objects.Get(); o.Group == jc.Config.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
+	if o := jc.Objects.Get(); o.Group == jc.Config.UID &&
+		reflect.DeepEqual(o.Jobs, jobs) &&
+		reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
 	return jc.Objects.Update(func(o *volume.Objects) {
@@ -77,15 +80,25 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	})
 }
 
-// watchJobs reads the jobs and messages on the primary and adds them to list. After a promotion it also enables the jobs.
-func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
+// watchJobs reads the jobs and messages on the primary and adds them to list. After a promotion it also
+// enables the jobs.
+func (jc *jobCopier) watchJobs(
+	ctx context.Context,
+	c mssql.Conn,
+	w objectsync.Watched,
+	list *objectsync.List,
+	fresh bool,
+) error {
 	k := &jc.state
 	k.rested = false
 	k.theirs = nil
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
 	jobs, messages := jc.jobRecords()
-	if now := jc.Clock.Now().Mono; !k.known || fresh || (jobs.Follows && len(jobs.Waiting) > 0) || now-k.at >= jobsInterval {
+	if now := jc.Clock.Now().Mono; !k.known ||
+		fresh ||
+		(jobs.Follows && len(jobs.Waiting) > 0) ||
+		now-k.at >= jobsInterval {
 		seen, err := readJobs(ctx, c)
 		if err != nil {
 			return err
@@ -117,31 +130,50 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 			k.uncopied = uncopied
 		}
 	}
-	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)), objectsync.Messages.Tell(messages, k.seen.messages)
+	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)),
+		objectsync.Messages.Tell(messages, k.seen.messages)
 	list.Capture, list.Master = jc.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
 	list.Uncopied = k.uncopied.Names
 	list.Inventory = k.uncopied.Inventory
 	return k.problem
 }
 
-// watchNamed returns the record of one object type (jobs or messages), updated with the latest read. In Report mode it resets the record,
-// except for Waiting and Follows.
-func watchNamed[T any](jc *jobCopier, sort objectsync.Sort[T], mode objectsync.Mode, r objectsync.Record, w objectsync.Watched, before, now []T) objectsync.Record {
+// watchNamed returns the record of one object type (jobs or messages), updated with the latest read. In Report mode it
+// resets the record, except for Waiting and Follows.
+func watchNamed[T any](
+	jc *jobCopier,
+	sort objectsync.Sort[T],
+	mode objectsync.Mode,
+	r objectsync.Record,
+	w objectsync.Watched,
+	before, now []T,
+) objectsync.Record {
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
 	r, held := sort.Watch(r, w, before, now)
 	if len(held) > 0 {
-		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "names", held)
+		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, "+
+			"or this primary may be none any more", "names", held)
 	}
 	return r
 }
 
-// recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of the other replicas.
-func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record) (serverJobs, objectsync.Record, objectsync.Record, error) {
+// recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of
+// the other replicas.
+func (jc *jobCopier) recoverJobs(
+	ctx context.Context,
+	c mssql.Conn,
+	seen serverJobs,
+	jobs, messages objectsync.Record,
+) (serverJobs, objectsync.Record, objectsync.Record, error) {
 	others, silent := jc.askOthers(ctx, jobs.Epoch)
-	if len(silent) > 0 && !slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
-		return seen, jobs, messages, fmt.Errorf("the primary may lack jobs or messages that a replica has which does not respond: %s", strings.Join(silent, ", "))
+	if len(silent) > 0 &&
+		!slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
+		return seen, jobs, messages, fmt.Errorf(
+			"the primary may lack jobs or messages that a replica has which does not respond: %s",
+			strings.Join(silent, ", "),
+		)
 	}
 	var theirJobs []objectsync.Named[ag.Job]
 	var theirMessages []objectsync.Named[ag.UserMessage]
@@ -184,9 +216,15 @@ func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJ
 	return seen, jobs, messages, err
 }
 
-// followJobs applies the primary's messages and jobs to this server and returns the remaining differences, first those of messages. It
-// writes this server's jobs and messages to told.
-func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsync.List, own []ag.Login, told *objectsync.List) (texts []ag.LoginDifference, differ []string, err error) {
+// followJobs applies the primary's messages and jobs to this server and returns the remaining differences, first those
+// of messages. It writes this server's jobs and messages to told.
+func (jc *jobCopier) followJobs(
+	ctx context.Context,
+	c mssql.Conn,
+	list objectsync.List,
+	own []ag.Login,
+	told *objectsync.List,
+) (texts []ag.LoginDifference, differ []string, err error) {
 	if err := jc.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
 	}
@@ -195,7 +233,9 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 		return nil, nil, err
 	}
 	jobs, messages := jc.jobRecords()
-	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode())
+	newTexts, texts, messages := objectsync.Messages.Plan(
+		list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode(),
+	)
 	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
@@ -203,12 +243,18 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 	}
 	for _, x := range newTexts {
 		if err := writeMessage(ctx, c, x); err != nil {
-			texts = append(texts, ag.LoginDifference{Login: objectsync.Messages.Name(*cmp.Or(x.New, x.Old)), What: "cannot be copied: " + err.Error()})
+			texts = append(texts, ag.LoginDifference{
+				Login: objectsync.Messages.Name(*cmp.Or(x.New, x.Old)),
+				What:  "cannot be copied: " + err.Error(),
+			})
 		}
 	}
 	for _, x := range newJobs {
 		if err := writeJob(ctx, c, x, own); err != nil {
-			others = append(others, ag.LoginDifference{Login: cmp.Or(x.New, x.Old).Name, What: "cannot be copied: " + err.Error()})
+			others = append(others, ag.LoginDifference{
+				Login: cmp.Or(x.New, x.Old).Name,
+				What:  "cannot be copied: " + err.Error(),
+			})
 		}
 	}
 	if len(newTexts)+len(newJobs) > 0 {
@@ -226,7 +272,8 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 		k.rested = jc.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
 	}
 	jobs, _ = jc.jobRecords()
-	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)), objectsync.Messages.Tell(messages, seen.messages)
+	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)),
+		objectsync.Messages.Tell(messages, seen.messages)
 	for _, d := range others {
 		differ = append(differ, d.Login+" "+d.What)
 	}
@@ -236,7 +283,8 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
 		here, unread := readUncopied(ctx, c, seen.master)
 		if jc.LogOnce("objects that are not copied", unread); unread == nil {
-			differ = append(differ, here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
+			differ = append(differ,
+				here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}
 	return texts, differ, err
@@ -249,8 +297,8 @@ func writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.User
 	return c.Exec(ctx, tsql.AddMessage(*x.New))
 }
 
-// writeJob applies one change. It does not copy a job whose owner is missing, because under another owner the job might have
-// more rights.
+// writeJob applies one change. It does not copy a job whose owner is missing, because under another owner
+// the job might have more rights.
 func writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropJob(x.Old.Name))

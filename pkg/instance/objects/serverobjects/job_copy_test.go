@@ -60,7 +60,8 @@ func TestJobs_RunOnThePrimaryOnlyThroughTenSwitchovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startJobGroup(t)
 		for i := range g.managers {
-			g.run(i, "CREATE TABLE master.dbo.runs (at datetime2 NOT NULL)", "CREATE TABLE master.dbo.starts (at datetime2 NOT NULL)")
+			g.run(i, "CREATE TABLE master.dbo.runs (at datetime2 NOT NULL)",
+				"CREATE TABLE master.dbo.starts (at datetime2 NOT NULL)")
 		}
 		g.run(1, "EXEC msdb.dbo.sp_add_job @job_name = N'own'")
 		g.run(0, "EXEC msdb.dbo.sp_add_job @job_name = N'paused', @enabled = 0",
@@ -80,7 +81,8 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 					names := strings.Split(g.ask(i, enabledJobs), ",")
 					names = slices.DeleteFunc(names, func(n string) bool { return n == "own" || n == "" })
 					slices.Sort(names)
-					if (i == primary && !slices.Equal(names, []string{"boot", want})) || (i != primary && len(names) > 0) {
+					if (i == primary && !slices.Equal(names, []string{"boot", want})) ||
+						(i != primary && len(names) > 0) {
 						return false
 					}
 				}
@@ -88,7 +90,9 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			}
 		}
 		g.jobsUntil("the copies are there, and disabled", func() bool {
-			return settled(0, "tick")() && g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "4" && g.ask(2, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "3"
+			return settled(0, "tick")() &&
+				g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "4" &&
+				g.ask(2, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "3"
 		})
 		primary := 0
 		for turn := range 10 {
@@ -100,12 +104,16 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			g.move(primary, next)
 			primary = next
 			if turn == 3 { // it enables no job, and the next primary runs them all the same
-				g.jobsUntil("the others follow a primary whose agent is starting", func() bool { return g.managers[primary].logins.primary && g.carried() })
+				g.jobsUntil("the others follow a primary whose agent is starting", func() bool {
+					return g.managers[primary].logins.primary && g.carried()
+				})
 				if !g.managers[1-primary].logins.told.Jobs.IsZero() {
 					t.Error("a primary would tell the jobs of its last turn until it has read them again")
 				}
 				time.Sleep(time.Millisecond) // The problem gets an age.
-				if s := g.managers[primary].status().Objects; !strings.Contains(s.Problem, "enable jobs that ran on the last primary (") || s.ProblemFor <= 0 {
+				if s := g.managers[primary].status().Objects; !strings.Contains(s.Problem,
+					"enable jobs that ran on the last primary (") ||
+					s.ProblemFor <= 0 {
 					t.Errorf("the jobs that it cannot enable are not named: %+v", s)
 				}
 				continue
@@ -115,14 +123,18 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			others := []string{runs(1 - primary), runs(2)}
 			before := runs(primary)
 			g.until("the job runs on the new primary", func() bool { return runs(primary) != before })
-			g.until("a job that starts with SQL Server Agent starts there too", func() bool { return starts(primary) != started })
+			g.until("a job that starts with SQL Server Agent starts there too", func() bool {
+				return starts(primary) != started
+			})
 			if now := []string{runs(1 - primary), runs(2)}; !slices.Equal(now, others) {
 				t.Fatalf("switchover %d: the job ran on a secondary as well: %q, then %q", turn, others, now)
 			}
 		}
 		seen := map[string]bool{}
 		for i := range g.managers {
-			if at := g.ask(i, "SELECT STRING_AGG(CONVERT(nvarchar(max), DATEDIFF(second, '2026-01-01', at)), N',') FROM master.dbo.runs"); at != "" {
+			if at := g.ask(i,
+				"SELECT STRING_AGG(CONVERT(nvarchar(max), DATEDIFF(second, '2026-01-01', at)), "+
+					"N',') FROM master.dbo.runs"); at != "" {
 				for second := range strings.SplitSeq(at, ",") {
 					if seen[second] {
 						t.Errorf("two runs in second %s", second)
@@ -132,7 +144,8 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			}
 		}
 		// What a person has changed on the primary is so after the next switchover.
-		g.run(primary, "EXEC msdb.dbo.sp_update_job @job_name = N'tick', @enabled = 0", "EXEC msdb.dbo.sp_update_job @job_name = N'paused', @enabled = 1")
+		g.run(primary, "EXEC msdb.dbo.sp_update_job @job_name = N'tick', @enabled = 0",
+			"EXEC msdb.dbo.sp_update_job @job_name = N'paused', @enabled = 1")
 		g.fresh = true
 		g.round()
 		g.round()
@@ -145,7 +158,8 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startJobGroup(t)
-		g.run(0, "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'load', @owner_login_name = N'etl'",
+		g.run(0, "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'",
+			"EXEC msdb.dbo.sp_add_job @job_name = N'load', @owner_login_name = N'etl'",
 			"EXEC sp_addmessage @msgnum = 50001, @severity = 16, @msgtext = N'no stock for %s'")
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Logins = string(objectsync.Report)
@@ -164,8 +178,11 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 		}
 		g.round()
 		isSA := func(d ag.LoginDifference) bool { return d.Login == local.SALogin }
-		if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) || g.managers[0].LoginRecord().Begun || g.managers[1].LoginRecord().Begun {
-			t.Errorf("while logins are only shown, nothing of them is copied, and sa has the password of its Secret everywhere: %+v", s.Differences)
+		if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) ||
+			g.managers[0].LoginRecord().Begun ||
+			g.managers[1].LoginRecord().Begun {
+			t.Errorf("while logins are only shown, nothing of them is copied, and sa has the password of its Secret "+
+				"everywhere: %+v", s.Differences)
 		}
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Logins = ""
@@ -178,7 +195,8 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 		}
 		g.run(0, "EXEC sp_dropmessage @msgnum = 50001", "EXEC msdb.dbo.sp_delete_job @job_name = N'load'")
 		g.jobsUntil("what a person drops is dropped everywhere", func() bool {
-			return g.ask(1, "SELECT COUNT(*) FROM sys.messages WHERE message_id = 50001")+g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "00"
+			return g.ask(1, "SELECT COUNT(*) FROM sys.messages WHERE message_id = 50001")+
+				g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "00"
 		})
 	})
 }
@@ -188,7 +206,8 @@ func TestJobs_AreCopiedWhole(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startJobGroup(t)
-		g.run(0, "ALTER AVAILABILITY GROUP [ag1] MODIFY REPLICA ON N'ag1-1' WITH (SECONDARY_ROLE (ALLOW_CONNECTIONS = NO))",
+		g.run(0,
+			"ALTER AVAILABILITY GROUP [ag1] MODIFY REPLICA ON N'ag1-1' WITH (SECONDARY_ROLE (ALLOW_CONNECTIONS = NO))",
 			"USE [orders]; CREATE USER [report] WITHOUT LOGIN", "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'")
 		g.run(0, `EXEC msdb.dbo.sp_add_category @class = N'JOB', @type = N'LOCAL', @name = N'Reports';
 EXEC msdb.dbo.sp_add_operator @name = N'dba', @email_address = N'dba@example.com';
@@ -214,11 +233,15 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'it''s'`)
 				}
 				jobs = append(jobs, s.jobs[0])
 			}
-			return len(objectsync.Jobs.Differences(jobs[0], jobs[1])) == 0 && len(objectsync.Jobs.Differences(jobs[0], jobs[2])) == 0
+			return len(objectsync.Jobs.Differences(jobs[0], jobs[1])) == 0 &&
+				len(objectsync.Jobs.Differences(jobs[0], jobs[2])) == 0
 		}
 		g.jobsUntil("it is copied", same)
-		g.run(0, "EXEC msdb.dbo.sp_update_job @job_name = N'it''s', @notify_level_email = 0, @notify_email_operator_name = N'', @description = N'less'",
-			"EXEC msdb.dbo.sp_delete_jobstep @job_name = N'it''s', @step_id = 1", "EXEC msdb.dbo.sp_detach_schedule @job_name = N'it''s', @schedule_name = N'daily'")
+		g.run(0,
+			"EXEC msdb.dbo.sp_update_job @job_name = N'it''s', @notify_level_email = 0, @notify_email_operator_name "+
+				"= N'', @description = N'less'",
+			"EXEC msdb.dbo.sp_delete_jobstep @job_name = N'it''s', @step_id = 1",
+			"EXEC msdb.dbo.sp_detach_schedule @job_name = N'it''s', @schedule_name = N'daily'")
 		g.jobsUntil("the change is copied", same)
 		// The steps of another owner's job run as him, unless a member of sysadmin says so afterwards.
 		g.run(0, "EXEC msdb.dbo.sp_update_job @job_name = N'it''s', @owner_login_name = N'etl'",
@@ -239,14 +262,19 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Jobs = "" // whatever it says
 		}
-		g.run(0, "USE [orders]; EXEC sys.sp_cdc_enable_db; EXEC sys.sp_cdc_add_job @job_type = N'capture', @maxtrans = 5000; EXEC sys.sp_cdc_add_job @job_type = N'cleanup', @retention = 20160")
+		g.run(0,
+			"USE [orders]; EXEC sys.sp_cdc_enable_db; EXEC sys.sp_cdc_add_job @job_type = N'capture', "+
+				"@maxtrans = 5000; EXEC sys.sp_cdc_add_job @job_type = N'cleanup', @retention = 20160")
 		g.until("the first comparison", g.carried)
-		const running = "SELECT COUNT(*) FROM msdb.dbo.sysjobactivity AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = N'cdc.orders_capture' AND a.stop_execution_date IS NULL"
+		const running = "SELECT COUNT(*) FROM msdb.dbo.sysjobactivity AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = " +
+			"a.job_id WHERE j.name = N'cdc.orders_capture' AND a.stop_execution_date IS NULL"
 		const settings = "SELECT CONCAT(MAX(maxtrans), N' ', MAX(retention)) FROM msdb.dbo.cdc_jobs"
 		want := "5000 20160"
 		for turn, to := range []int{1, 0, 1} {
 			g.move(1-to, to)
-			g.jobsUntil(fmt.Sprintf("switchover %d: changes are captured on ag1-%d", turn, to), func() bool { return g.ask(to, running) == "1" })
+			g.jobsUntil(fmt.Sprintf("switchover %d: changes are captured on ag1-%d", turn, to), func() bool {
+				return g.ask(to, running) == "1"
+			})
 			if n := g.ask(to, "SELECT COUNT(*) FROM msdb.dbo.sysjobs"); n != "2" {
 				t.Errorf("there are %s jobs", n)
 			}
@@ -256,7 +284,9 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 			if turn == 1 { // a person keeps changes for longer, and the next primary does so too
 				g.run(to, "USE [orders]; EXEC sys.sp_cdc_change_job @job_type = N'cleanup', @retention = 43200")
 				want = "5000 43200"
-				g.jobsUntil("the others know", func() bool { return g.carried() && g.managers[1-to].jobs.lastCapture().Jobs[1].Retention == 43200 })
+				g.jobsUntil("the others know", func() bool {
+					return g.carried() && g.managers[1-to].jobs.lastCapture().Jobs[1].Retention == 43200
+				})
 			}
 		}
 	})
@@ -289,7 +319,8 @@ EXEC msdb.dbo.sp_add_jobstep @job_name = N'weekly', @step_name = N'back up', @co
 		g.run(1, "CREATE PROCEDURE dbo.DatabaseBackup AS SELECT 1")
 		g.jobsUntil("it is installed there too", func() bool { return !told() })
 		// Nothing copies settings either.
-		const setting = "lacks sp_configure setting clr enabled, which nothing copies: set it up there too (spec.serverSettings sets an option on all replicas)"
+		const setting = "lacks sp_configure setting clr enabled, which nothing copies: " +
+			"set it up there too (spec.serverSettings sets an option on all replicas)"
 		off := func() bool { return slices.Contains(g.managers[1].status().Objects.Jobs, setting) }
 		g.run(0, "EXEC sp_configure N'clr enabled', 1; RECONFIGURE")
 		g.jobsUntil("a secondary with another setting is named", off)
@@ -304,10 +335,14 @@ EXEC msdb.dbo.sp_add_jobstep @job_name = N'weekly', @step_name = N'back up', @co
 			return g.ask(1, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'late'") == "1"
 		})
 		time.Sleep(time.Millisecond) // The problem gets an age.
-		if s := g.managers[1].status().Objects; s == nil || !strings.Contains(s.Problem, "disable jobs that run on the primary only (nightly)") || s.ProblemFor <= 0 {
+		if s := g.managers[1].status().Objects; s == nil ||
+			!strings.Contains(s.Problem, "disable jobs that run on the primary only (nightly)") ||
+			s.ProblemFor <= 0 {
 			t.Errorf("the job that it cannot disable is not named: %+v", s)
 		}
 		g.agentStarts(1, false)
-		g.jobsUntil("its job rests", func() bool { return g.ask(1, enabledJobs) == "" && g.managers[1].status().Objects.Problem == "" })
+		g.jobsUntil("its job rests", func() bool {
+			return g.ask(1, enabledJobs) == "" && g.managers[1].status().Objects.Problem == ""
+		})
 	})
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// longRunning is the run time in seconds from which a job is reported as running. Shorter runs are too frequent to report.
+// longRunning is the run time in seconds from which a job is reported as running. Shorter runs are too
+// frequent to report.
 const longRunning = 60
 
 // serverJobs holds the SQL Server Agent jobs and user-defined messages of one server.
@@ -27,7 +28,8 @@ type serverJobs struct {
 	running, long []string
 	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
 	idle []string
-	// captured names the group's databases that use change data capture. It omits published databases, which get no capture job.
+	// captured names the group's databases that use change data capture. It omits published databases,
+	// which get no capture job.
 	captured []string
 	// capture holds the change data capture jobs of this server.
 	capture []ag.CaptureJob
@@ -43,7 +45,8 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		return serverJobs{}, fmt.Errorf("read the jobs: %w", err)
 	}
 	if n := len(results); n != tsql.ServerJobsSets && n != tsql.ServerJobsSets+1 {
-		return serverJobs{}, fmt.Errorf("read the jobs: the server answered %d result sets where %d were asked for", len(results), tsql.ServerJobsSets)
+		return serverJobs{}, fmt.Errorf("read the jobs: the server answered %d result sets where %d were asked for",
+			len(results), tsql.ServerJobsSets)
 	}
 	s := serverJobs{enabled: map[string]bool{}}
 	index := map[string]int{}
@@ -55,10 +58,22 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		}
 		index[row.Text("job_id")] = len(s.jobs)
 		s.jobs = append(s.jobs, ag.Job{
-			Name: name, Enabled: row.Bool("enabled"), Description: row.Text("description"), Category: row.Text("category"),
-			Owner: strings.ToUpper(hex.EncodeToString(row.Bytes("owner_sid"))), OwnerName: row.Text("owner_name"), StartStep: row.Int("start_step_id"),
-			Local: !row.Null("server_id"), NotifyEventLog: row.Int("notify_level_eventlog"), NotifyEmail: row.Int("notify_level_email"), DeleteLevel: row.Int("delete_level"),
-			Operator: ag.JobOperator{Name: row.Text("operator_name"), Email: row.Text("email_address"), Enabled: row.Bool("operator_enabled")},
+			Name:           name,
+			Enabled:        row.Bool("enabled"),
+			Description:    row.Text("description"),
+			Category:       row.Text("category"),
+			Owner:          strings.ToUpper(hex.EncodeToString(row.Bytes("owner_sid"))),
+			OwnerName:      row.Text("owner_name"),
+			StartStep:      row.Int("start_step_id"),
+			Local:          !row.Null("server_id"),
+			NotifyEventLog: row.Int("notify_level_eventlog"),
+			NotifyEmail:    row.Int("notify_level_email"),
+			DeleteLevel:    row.Int("delete_level"),
+			Operator: ag.JobOperator{
+				Name:    row.Text("operator_name"),
+				Email:   row.Text("email_address"),
+				Enabled: row.Bool("operator_enabled"),
+			},
 		})
 	}
 	for _, row := range results[1].All() {
@@ -79,7 +94,11 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	}
 	for _, row := range results[4].All() {
 		s.messages = append(s.messages, ag.UserMessage{
-			Number: row.Int("message_id"), Language: row.Text("language"), Severity: row.Int("severity"), Logged: row.Bool("is_event_logged"), Text: row.Text("text"),
+			Number:   row.Int("message_id"),
+			Language: row.Text("language"),
+			Severity: row.Int("severity"),
+			Logged:   row.Bool("is_event_logged"),
+			Text:     row.Text("text"),
 		})
 	}
 	if len(results[6].Rows) > 0 {
@@ -99,9 +118,15 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	for _, r := range results[tsql.ServerJobsSets:] {
 		for _, row := range r.All() {
 			s.capture = append(s.capture, ag.CaptureJob{
-				Database: row.Text("name"), Kind: row.Text("job_type"), Disabled: !row.Bool("enabled"),
-				MaxTrans: row.Int("maxtrans"), MaxScans: row.Int("maxscans"), Continuous: row.Bool("continuous"), PollingInterval: row.Int("pollinginterval"),
-				Retention: row.Int("retention"), Threshold: row.Int("threshold"),
+				Database:        row.Text("name"),
+				Kind:            row.Text("job_type"),
+				Disabled:        !row.Bool("enabled"),
+				MaxTrans:        row.Int("maxtrans"),
+				MaxScans:        row.Int("maxscans"),
+				Continuous:      row.Bool("continuous"),
+				PollingInterval: row.Int("pollinginterval"),
+				Retention:       row.Int("retention"),
+				Threshold:       row.Int("threshold"),
 			})
 		}
 	}
@@ -110,18 +135,35 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 
 func jobStep(row mssql.Row) ag.JobStep {
 	return ag.JobStep{
-		Name: row.Text("step_name"), Subsystem: row.Text("subsystem"), Command: row.Text("command"), Database: row.Text("database_name"),
-		DatabaseUser: row.Text("database_user_name"), Output: row.Text("output_file_name"),
-		OnSuccess: row.Int("on_success_action"), OnSuccessStep: row.Int("on_success_step_id"), OnFail: row.Int("on_fail_action"), OnFailStep: row.Int("on_fail_step_id"),
-		Retries: row.Int("retry_attempts"), RetryInterval: row.Int("retry_interval"), Flags: row.Int("flags"),
+		Name:          row.Text("step_name"),
+		Subsystem:     row.Text("subsystem"),
+		Command:       row.Text("command"),
+		Database:      row.Text("database_name"),
+		DatabaseUser:  row.Text("database_user_name"),
+		Output:        row.Text("output_file_name"),
+		OnSuccess:     row.Int("on_success_action"),
+		OnSuccessStep: row.Int("on_success_step_id"),
+		OnFail:        row.Int("on_fail_action"),
+		OnFailStep:    row.Int("on_fail_step_id"),
+		Retries:       row.Int("retry_attempts"),
+		RetryInterval: row.Int("retry_interval"),
+		Flags:         row.Int("flags"),
 	}
 }
 
 func jobSchedule(row mssql.Row) ag.JobSchedule {
 	return ag.JobSchedule{
-		Name: row.Text("name"), Enabled: row.Bool("enabled"), Type: row.Int("freq_type"), Interval: row.Int("freq_interval"),
-		SubdayType: row.Int("freq_subday_type"), Subday: row.Int("freq_subday_interval"), Relative: row.Int("freq_relative_interval"),
-		Recurrence: row.Int("freq_recurrence_factor"), StartDate: row.Int("active_start_date"), EndDate: row.Int("active_end_date"),
-		StartTime: row.Int("active_start_time"), EndTime: row.Int("active_end_time"),
+		Name:       row.Text("name"),
+		Enabled:    row.Bool("enabled"),
+		Type:       row.Int("freq_type"),
+		Interval:   row.Int("freq_interval"),
+		SubdayType: row.Int("freq_subday_type"),
+		Subday:     row.Int("freq_subday_interval"),
+		Relative:   row.Int("freq_relative_interval"),
+		Recurrence: row.Int("freq_recurrence_factor"),
+		StartDate:  row.Int("active_start_date"),
+		EndDate:    row.Int("active_end_date"),
+		StartTime:  row.Int("active_start_time"),
+		EndTime:    row.Int("active_end_time"),
 	}
 }

@@ -18,7 +18,8 @@ import (
 
 // awkward are pieces of text that quoting, indenting or an encoding may change.
 var awkward = []string{
-	"\n", "\r\n", "\r", "\n\n", "\u2028", "\u0085", `\`, "\\\n", "\\\r\n", "\\\r", "\\\\\n\n", "\\\n\\\n", "'", "''", "N'", `"`, "[", "]", "]]",
+	"\n", "\r\n", "\r", "\n\n", "\u2028", "\u0085", `\`, "\\\n", "\\\r\n", "\\\r", "\\\\\n\n", "\\\n\\\n", "'", "''",
+	"N'", `"`, "[", "]", "]]",
 	"--", "/*", "*/", "\nGO\n", "$(x)", "%", "\t", "  ", "😀", "ß", "ｗ", "<&>", "word", ";",
 }
 
@@ -76,16 +77,21 @@ func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 			}
 			login = strings.ReplaceAll(login, `\`, "/") // that would be a login of Windows
 			role = strings.ReplaceAll(role, `\`, "/")
-			g.run(0, "CREATE LOGIN "+tsql.Ident(login)+" WITH PASSWORD = N'"+somePassword+"'", "CREATE SERVER ROLE "+tsql.Ident(role),
+			g.run(0, "CREATE LOGIN "+tsql.Ident(login)+" WITH PASSWORD = N'"+somePassword+"'",
+				"CREATE SERVER ROLE "+tsql.Ident(role),
 				"ALTER SERVER ROLE "+tsql.Ident(role)+" ADD MEMBER "+tsql.Ident(login),
 				withTexts(fmt.Sprintf(`EXEC msdb.dbo.sp_add_category @name = @t6;
 EXEC msdb.dbo.sp_add_operator @name = @t7, @email_address = @t8;
 EXEC msdb.dbo.sp_add_job @job_name = @t0, @enabled = 0, @description = @t1, @category_name = @t6, @notify_email_operator_name = @t7, @notify_level_email = 2, @owner_login_name = @t10;
 EXEC msdb.dbo.sp_add_jobstep @job_name = @t0, @step_name = @t2, @command = @t3, @output_file_name = @t4;
 EXEC msdb.dbo.sp_add_jobschedule @job_name = @t0, @name = @t5, @freq_type = 64;
-EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed), job, description, step, command, output, schedule, category, operator, email, message, login))
+EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed), job, description, step, command,
+					output, schedule, category, operator, email, message, login))
 			of := func(column, table, key, want string) {
-				places = append(places, place{query: fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed), want: want})
+				places = append(places, place{
+					query: fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed),
+					want:  want,
+				})
 			}
 			of("name", "msdb.dbo.sysjobs", "name", job)
 			of("description", "msdb.dbo.sysjobs", "name", description)
@@ -110,13 +116,19 @@ EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed
 			}
 		}
 		same(0, "as written")
-		g.jobsUntil("the copies are there", func() bool { return g.carried() && g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "6" })
+		g.jobsUntil("the copies are there", func() bool {
+			return g.carried() && g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "6"
+		})
 		same(1, "copied")
 
 		// A copy that exists is changed by other statements than those that create one.
 		g.move(0, 1)
-		g.run(1, "DECLARE @job sysname = (SELECT name FROM msdb.dbo.sysjobs WHERE name LIKE N't0%'); EXEC msdb.dbo.sp_update_job @job_name = @job, @notify_level_email = 3")
-		g.jobsUntil("the former primary follows", func() bool { return g.ask(0, "SELECT MAX(notify_level_email) FROM msdb.dbo.sysjobs") == "3" })
+		g.run(1,
+			"DECLARE @job sysname = (SELECT name FROM msdb.dbo.sysjobs WHERE name LIKE N't0%'); "+
+				"EXEC msdb.dbo.sp_update_job @job_name = @job, @notify_level_email = 3")
+		g.jobsUntil("the former primary follows", func() bool {
+			return g.ask(0, "SELECT MAX(notify_level_email) FROM msdb.dbo.sysjobs") == "3"
+		})
 		same(0, "after a switchover")
 	})
 }
@@ -131,7 +143,8 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 			login := strings.ReplaceAll(text(), `\`, "/")
 			database := text()
 			role := text()
-			s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}), "USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
+			s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}),
+				"USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
 			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
 			for range 2 { // created, then changed
 				want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(text())
@@ -139,7 +152,8 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 				if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
 					t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)
 				}
-				s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1", string(want.Password)))
+				s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1",
+					string(want.Password)))
 			}
 		}
 	})

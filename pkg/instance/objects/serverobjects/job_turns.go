@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// enableJobs enables the jobs in waiting, which were enabled on the previous primary. It returns the names of those that failed.
+// enableJobs enables the jobs in waiting, which were enabled on the previous primary. It returns the
+// names of those that failed.
 func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
 	for i := range seen.jobs {
 		j := &seen.jobs[i]
@@ -35,7 +36,8 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 	return rest, err
 }
 
-// runJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because the job has missed that event.
+// runJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because
+// the job has missed that event.
 func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
 	if err == nil && objectsync.StartsWithAgent(j) {
@@ -53,7 +55,8 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	return err
 }
 
-// restJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this server is not the primary.
+// restJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this
+// server is not the primary.
 func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
@@ -73,8 +76,15 @@ func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) err
 	return err
 }
 
-// disableJobs disables the jobs that must run only on the primary. It records them first, so that a promotion can enable them again.
-func (jc *jobCopier) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
+// disableJobs disables the jobs that must run only on the primary. It records them first, so that a
+// promotion can enable them again.
+func (jc *jobCopier) disableJobs(
+	ctx context.Context,
+	c mssql.Conn,
+	seen serverJobs,
+	jobs, messages objectsync.Record,
+	primary []ag.Job,
+) error {
 	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// readUncopied lists the server objects that applications may need but that are not copied between replicas. The argument master lists the
-// user-created objects in the master database. An error must not stop logins and jobs from being copied.
+// readUncopied lists the server objects that applications may need but that are not copied between
+// replicas. The argument master lists the user-created objects in the master database. An error must not
+// stop logins and jobs from being copied.
 func readUncopied(ctx context.Context, c mssql.Conn, master []string) (objectsync.Uncopied, error) {
 	results, err := c.Query(ctx, tsql.Uncopied())
 	if err != nil {

@@ -21,7 +21,8 @@ func TestUncopied_IsNamedBeforeAndAfterAFailoverUntilItIsSolved(t *testing.T) {
 			"USE master; CREATE USER [monitor] WITHOUT LOGIN",
 			"USE msdb; CREATE USER [mailer] WITHOUT LOGIN; USE master",
 			"EXEC sp_configure N'clr enabled', 1; RECONFIGURE",
-			"EXEC sp_configure N'show advanced options', 1; RECONFIGURE", "EXEC sp_configure N'max degree of parallelism', 4; RECONFIGURE",
+			"EXEC sp_configure N'show advanced options', 1; RECONFIGURE",
+			"EXEC sp_configure N'max degree of parallelism', 4; RECONFIGURE",
 		}
 		// told is what a secondary says after one round in which all compare themselves.
 		told := func(i int) string {
@@ -31,7 +32,13 @@ func TestUncopied_IsNamedBeforeAndAfterAFailoverUntilItIsSolved(t *testing.T) {
 		}
 		names := func(when, text string) {
 			t.Helper()
-			for _, want := range []string{"dbo.sp_WhoIsActive", "user in master monitor", "user in msdb mailer", "clr enabled", "max degree of parallelism"} {
+			for _, want := range []string{
+				"dbo.sp_WhoIsActive",
+				"user in master monitor",
+				"user in msdb mailer",
+				"clr enabled",
+				"max degree of parallelism",
+			} {
 				if !strings.Contains(text, want) {
 					t.Errorf("%s, %s is not named: %s", when, want, text)
 				}
@@ -72,7 +79,8 @@ func TestLogins_OfAFormerPrimaryAreCopiedWhenItIsThePrimaryAgain(t *testing.T) {
 			t.Fatal("the new primary has the login")
 		}
 		g.until("the former primary is synchronized", func() bool {
-			return g.ask(1, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") == "3"
+			return g.ask(1,
+				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") == "3"
 		})
 		g.move(1, 0)
 		g.jobsUntil("every replica has the login", func() bool {

@@ -12,20 +12,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// sidOfDomain starts the SID of each account and group of a domain (S-1-5-21). Built-in ones such as Administrators have others,
-// whatever name leads to them.
+// sidOfDomain starts the SID of each account and group of a domain (S-1-5-21). Built-in ones such as Administrators
+// have others, whatever name leads to them.
 const sidOfDomain = "010500000000000515000000"
 
-// keepWindows creates a Windows login, and returns it. No password proves that such a login is an object's, and its SID is the same
-// for everyone. So a first task only returns the SID as lookedUp, which the object records before the next task creates the login.
+// keepWindows creates a Windows login, and returns it. No password proves that such a login is an object's, and its SID
+// is the same for everyone. So a first task only returns the SID as lookedUp, which the object records before the next
+// task creates the login.
 func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ serverLogin, lookedUp string, err error) {
 	t := a.task
 	switch restored := t.ObjectName != "" && a.cp.Restored(l.SID) == t.ObjectName; {
 	case l.Name == "":
 	case !strings.HasPrefix(l.SID, sidOfDomain), !restored && l.SID != t.SID && l.SID != t.EarlierSID:
-		return l, "", ag.NeedPerson(ag.ReasonNameTaken, "login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it", l.Name)
+		return l, "", ag.NeedPerson(ag.ReasonNameTaken,
+			"login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
+			l.Name)
 	case !restored && t.Unused && l.powerful:
-		return l, "", ag.NeedPerson(ag.ReasonLoginRefused, "login %s has a server role or a permission on the server. Take these rights away until the object is ready", l.Name)
+		return l, "", ag.NeedPerson(ag.ReasonLoginRefused,
+			"login %s has a server role or a permission on the server. "+
+				"Take these rights away until the object is ready", l.Name)
 	default:
 		return l, "", nil
 	}
@@ -49,7 +54,8 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 	return l, "", err
 }
 
-// lookUp returns the SID that the directory has for the task's name, unless a login would give it rights that no object can give.
+// lookUp returns the SID that the directory has for the task's name, unless a login would give it rights
+// that no object can give.
 func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 	name := a.task.Name
 	row, err := mssql.FirstRow(a.query(ctx, tsql.AccountSID(name)))
@@ -57,23 +63,29 @@ func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 		return "", err
 	}
 	if row == nil || len(row.Bytes("sid")) == 0 {
-		return "", ag.NeedPerson(ag.ReasonAccountNotFound, "%s does not find %s in the directory. Check the name, that the pod has its keytab, and that it reaches a domain controller", a.cp.Identity.Pod, name)
+		return "", ag.NeedPerson(ag.ReasonAccountNotFound,
+			"%s does not find %s in the directory. Check the name, that the pod has its keytab, "+
+				"and that it reaches a domain controller", a.cp.Identity.Pod, name)
 	}
 	sid := strings.ToUpper(hex.EncodeToString(row.Bytes("sid")))
 	if !strings.HasPrefix(sid, sidOfDomain) {
-		return "", ag.NeedPerson(ag.ReasonLoginRefused, "%s is a built-in account or group, and no object can have it. Name one of the domain", name)
+		return "", ag.NeedPerson(ag.ReasonLoginRefused,
+			"%s is a built-in account or group, and no object can have it. Name one of the domain", name)
 	}
 	switch other, err := a.nameOf(ctx, sid); {
 	case err != nil:
 		return "", err
 	case other != "":
-		return "", ag.NeedPerson(ag.ReasonNameTaken, "%s has the login %s, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it", name, other)
+		return "", ag.NeedPerson(ag.ReasonNameTaken,
+			"%s has the login %s, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
+			name, other)
 	case !a.task.Unused: // the object had this login, so what it owns was given to it
 		return sid, nil
 	}
 	right, err := a.dormantRight(ctx, row.Bytes("sid"))
 	if right != "" {
-		return "", ag.NeedPerson(ag.ReasonLoginRefused, "%s %s, and a login would give it those rights. Remove them, or create the login with T-SQL", name, right)
+		return "", ag.NeedPerson(ag.ReasonLoginRefused,
+			"%s %s, and a login would give it those rights. Remove them, or create the login with T-SQL", name, right)
 	}
 	return sid, err
 }
@@ -88,7 +100,10 @@ func (a applicationLogin) dormantRight(ctx context.Context, sid []byte) (string,
 	}
 	databases, err := mssql.Rows(a.query(ctx, tsql.PowerfulDatabases()))
 	for _, d := range databases {
-		switch f, err := a.findUser(ctx, &loginDatabase{name: d.Text("name")}, ag.Login{Name: a.task.Name, SID: hex.EncodeToString(sid)}); {
+		switch f, err := a.findUser(ctx, &loginDatabase{name: d.Text("name")}, ag.Login{
+			Name: a.task.Name,
+			SID:  hex.EncodeToString(sid),
+		}); {
 		case err != nil:
 			return "", err
 		case f.User != "" || f.Owner:

@@ -48,7 +48,8 @@ func startInDomain(t *testing.T) (*loginGroup, *corp) {
 	return g, d
 }
 
-// windows carries out a task on the primary, which must end with an error that has the text, or without one if that is "".
+// windows carries out a task on the primary, which must end with an error that has the text, or without
+// one if that is "".
 func (g *loginGroup) windows(task ag.LoginTask, want string) *ag.LoginResult {
 	g.t.Helper()
 	g.renew()
@@ -65,7 +66,12 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g, d := startInDomain(t)
-		task := ag.LoginTask{Name: `CORP\ann`, Unused: true, Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
+		task := ag.LoginTask{
+			Name:      `CORP\ann`,
+			Unused:    true,
+			Apply:     true,
+			Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+		}
 		r := g.windows(task, "")
 		task.SID = r.SID
 		if !r.LookedUp || g.ask(0, windowsLogins) != "0" {
@@ -107,29 +113,41 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 		g, _ := startInDomain(t)
 		g.run(0, "CREATE DATABASE owned", "CREATE DATABASE trusted", "ALTER DATABASE trusted SET TRUSTWORTHY ON")
 		for name, right := range map[string]string{
-			"inmsdb": "EXEC ('USE msdb; CREATE USER old FOR LOGIN %s')", "intrusted": "EXEC ('USE trusted; CREATE USER old FOR LOGIN %s')",
-			"imported": "EXEC ('USE owned; CREATE USER old FOR LOGIN %s')",
+			"inmsdb":    "EXEC ('USE msdb; CREATE USER old FOR LOGIN %s')",
+			"intrusted": "EXEC ('USE trusted; CREATE USER old FOR LOGIN %s')",
+			"imported":  "EXEC ('USE owned; CREATE USER old FOR LOGIN %s')",
 		} {
 			login := `[CORP\` + name + "]"
 			g.run(0, "CREATE LOGIN "+login+" FROM WINDOWS", fmt.Sprintf(right, login), "DROP LOGIN "+login)
 		}
 		g.run(0, `CREATE LOGIN [CORP\dba] FROM WINDOWS`, `ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\dba]`)
 		for name, want := range map[string]string{
-			`corp\DBA`: "never takes over", `CORP.TEST\dba`: `has the login CORP\dba`, `CORP\Administrators`: "built-in", `CORP\nobody`: "does not find",
-			`CORP\inmsdb`: "database msdb", `CORP\intrusted`: "database trusted", `CORP\imported`: "",
+			`corp\DBA`:            "never takes over",
+			`CORP.TEST\dba`:       `has the login CORP\dba`,
+			`CORP\Administrators`: "built-in",
+			`CORP\nobody`:         "does not find",
+			`CORP\inmsdb`:         "database msdb",
+			`CORP\intrusted`:      "database trusted",
+			`CORP\imported`:       "",
 		} {
 			g.windows(ag.LoginTask{Name: name, Unused: true}, want)
 		}
 
 		// The login has come between the two tasks.
-		late := ag.LoginTask{Name: `CORP\dba`, Unused: true, SID: g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`)}
+		late := ag.LoginTask{
+			Name:   `CORP\dba`,
+			Unused: true,
+			SID:    g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`),
+		}
 		g.windows(late, "has a server role")
 		late.Delete = true
 		if g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
 			t.Error("it was dropped")
 		}
 
-		g.run(0, `CREATE LOGIN [CORP\jobs] FROM WINDOWS`, `EXEC msdb.dbo.sp_add_job @job_name = N'nightly', @owner_login_name = N'CORP\jobs'`, `ALTER AUTHORIZATION ON DATABASE::owned TO [CORP\dba]`)
+		g.run(0, `CREATE LOGIN [CORP\jobs] FROM WINDOWS`,
+			`EXEC msdb.dbo.sp_add_job @job_name = N'nightly', @owner_login_name = N'CORP\jobs'`,
+			`ALTER AUTHORIZATION ON DATABASE::owned TO [CORP\dba]`)
 		c, err := g.sessions[0].Open(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -147,11 +165,15 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g, d := startInDomain(t)
-		g.run(0, `CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN web WITH PASSWORD = 'Some;Passw0rd'`)
+		g.run(
+			0,
+			`CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN web WITH PASSWORD = 'Some;Passw0rd'`,
+		)
 		d.silent.Store(true)
 		g.fresh = true
 		g.roundOf(0)
-		const why, web = "the directory does not respond", "SELECT COUNT(*) FROM sys.server_principals WHERE name = 'web'"
+		const why, web = "the directory does not respond",
+			"SELECT COUNT(*) FROM sys.server_principals WHERE name = 'web'"
 
 		// A restore meets it at the same time.
 		source, err := g.sessions[0].Open(t.Context())
@@ -171,7 +193,8 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 
 		g.roundOf(1)
 		g.roundOf(1)
-		if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" || strings.Count(fmt.Sprint(told), why) != 2 {
+		if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" ||
+			strings.Count(fmt.Sprint(told), why) != 2 {
 			t.Errorf("the differences are %+v", told)
 		}
 		if err := <-restored; err != nil || g.ask(2, web) != "1" || strings.Count(fmt.Sprint(w.Refused), why) != 2 {

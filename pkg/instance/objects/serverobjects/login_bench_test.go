@@ -45,17 +45,51 @@ func (s *bigServer) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	var out []mssql.Result
 	switch batch {
 	case tsql.LoginsDigest():
-		out = []mssql.Result{mssqltest.Table([]string{"principals", "p1", "p2"}, []any{int64(manyLogins), s.changes, s.changes})}
+		out = []mssql.Result{
+			mssqltest.Table([]string{"principals", "p1", "p2"}, []any{int64(manyLogins), s.changes, s.changes}),
+		}
 	case tsql.ServerLogins():
-		logins := mssqltest.Table([]string{"principal_id", "name", "sid", "type", "is_disabled", "default_database_name", "default_language_name", "is_policy_checked", "is_expiration_checked", "password_hash"})
+		logins := mssqltest.Table([]string{
+			"principal_id", "name", "sid", "type", "is_disabled", "default_database_name", "default_language_name",
+			"is_policy_checked", "is_expiration_checked", "password_hash",
+		})
 		roles := mssqltest.Table([]string{"member_principal_id", "name"})
-		permissions := mssqltest.Table([]string{"grantee_principal_id", "state_desc", "permission_name", "class", "on_name", "on_type"})
+		permissions := mssqltest.Table([]string{
+			"grantee_principal_id", "state_desc", "permission_name", "class", "on_name", "on_type",
+		})
 		for i := range manyLogins {
 			sid := binary.BigEndian.AppendUint64(make([]byte, 8, 16), uint64(i)+256) //nolint:gosec // never negative
-			logins.Rows = append(logins.Rows, []any{int64(i + 300), fmt.Sprintf("application-%05d", i), sid, "S", false, "master", "us_english", true, false, s.hash(i)})
-			permissions.Rows = append(permissions.Rows, []any{int64(i + 300), "GRANT", "CONNECT SQL", int64(100), nil, nil})
+			logins.Rows = append(logins.Rows, []any{
+				int64(i + 300),
+				fmt.Sprintf("application-%05d", i),
+				sid,
+				"S",
+				false,
+				"master",
+				"us_english",
+				true,
+				false,
+				s.hash(i),
+			})
+			permissions.Rows = append(permissions.Rows, []any{
+				int64(i + 300),
+				"GRANT",
+				"CONNECT SQL",
+				int64(100),
+				nil,
+				nil,
+			})
 		}
-		out = []mssql.Result{logins, roles, permissions, mssqltest.Table([]string{"name", "collation", "sees_all"}, []any{"master", "SQL_Latin1_General_CP1_CI_AS", int64(1)})}
+		out = []mssql.Result{
+			logins,
+			roles,
+			permissions,
+			mssqltest.Table([]string{"name", "collation", "sees_all"}, []any{
+				"master",
+				"SQL_Latin1_General_CP1_CI_AS",
+				int64(1),
+			}),
+		}
 	case tsql.ServerJobs():
 		out = make([]mssql.Result, tsql.ServerJobsSets)
 	default:

@@ -19,18 +19,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// An availability group replicates databases, but not logins. The primary's instance manager therefore publishes its logins,
-// and each secondary makes its own equal. Package objectsync plans the changes.
+// An availability group replicates databases, but not logins. The primary's instance manager therefore publishes its
+// logins, and each secondary makes its own equal. Package objectsync plans the changes.
 
 const (
-	// watchInterval is how often the primary reads its logins, and askInterval is how often the secondaries request them.
+	// watchInterval is how often the primary reads its logins, and askInterval is how often the
+	// secondaries request them.
 	watchInterval = 3 * time.Second
 	askInterval   = 2 * time.Second
-	// restOfReading is the minimum pause after reading the logins, as a multiple of the time that the read took. It limits the load on a
-	// server that has many logins and frequent changes.
+	// restOfReading is the minimum pause after reading the logins, as a multiple of the time that the read took. It
+	// limits the load on a server that has many logins and frequent changes.
 	restOfReading = 10
-	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and to retry
-	// what was refused.
+	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and
+	// to retry what was refused.
 	comparedAgain = time.Minute
 	// askTimeout limits one request to another instance manager, and loginWork the statements for one login.
 	askTimeout = 2 * time.Second
@@ -57,17 +58,20 @@ type loginCopies struct {
 	// logins holds the logins in list, and since is the time when this server began to publish as the primary.
 	logins []ag.Login
 	since  time.Duration
-	// carried holds, for each replica, the revision that it last confirmed as applied and the time of that confirmation.
+	// carried holds, for each replica, the revision that it last confirmed as applied and the time of
+	// that confirmation.
 	carried map[string]confirmation
 	seen    ag.ServerObjects
 	seenAt  time.Duration
 	// problem is the error of the last round, and failing is the time when the consecutive failures began.
 	problem string
 	failing time.Duration
-	// passed is true once the logins were compared with the primary's since the server started, or the primary is too old to send them.
+	// passed is true once the logins were compared with the primary's since the server started, or the
+	// primary is too old to send them.
 	passed bool
 
-	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as primary, at readAt.
+	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as
+	// primary, at readAt.
 	before  []ag.Login
 	digest  string
 	readAt  time.Duration
@@ -84,7 +88,8 @@ type confirmation struct {
 	at       time.Duration
 }
 
-// CopyRounds runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and a secondary applies them.
+// CopyRounds runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and
+// a secondary applies them.
 func (cp *Copier) CopyRounds(ctx context.Context) {
 	s := cp.NewSysadminSession()
 	defer s.Close()
@@ -111,8 +116,8 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 	f(l)
 }
 
-// copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the round reads the primary's
-// current state instead of a cached one.
+// copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the
+// round reads the primary's current state instead of a cached one.
 func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
 	cp.logins.creator.retry(cp.Clock.Now().Mono)
 	wait, err := cp.copyOnce(ctx, s, fresh)
@@ -196,7 +201,14 @@ func (cp *Copier) publish(l objectsync.List) {
 func (cp *Copier) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
 	now := cp.Clock.Now().Mono
 	cp.logins.with(func(l *loginCopies) {
-		l.seen = ag.ServerObjects{Logins: n, Complete: complete, Differences: differences[:min(len(differences), toldAtMost)], Count: len(differences), Jobs: jobs[:min(len(jobs), toldAtMost)], JobCount: len(jobs)}
+		l.seen = ag.ServerObjects{
+			Logins:      n,
+			Complete:    complete,
+			Differences: differences[:min(len(differences), toldAtMost)],
+			Count:       len(differences),
+			Jobs:        jobs[:min(len(jobs), toldAtMost)],
+			JobCount:    len(jobs),
+		}
 		l.seenAt = now
 	})
 }

@@ -85,11 +85,15 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 		t.Skip("starts servers")
 	}
 	g := &loginGroup{t: t}
-	g.cluster = simserver.StartCluster(t, 3, simserver.ClusterOptions{Name: "ag1", Network: &memnet.Network{}, Change: func(_ int, c *simserver.Config) {
-		for _, f := range change {
-			f(c)
-		}
-	}})
+	g.cluster = simserver.StartCluster(t, 3, simserver.ClusterOptions{
+		Name:    "ag1",
+		Network: &memnet.Network{},
+		Change: func(_ int, c *simserver.Config) {
+			for _, f := range change {
+				f(c)
+			}
+		},
+	})
 	g.replicas = g.cluster.MakeGroup(t, simserver.Group{Databases: []string{"orders"}})
 	for _, node := range g.cluster.Nodes {
 		m := newTestReplica(t)
@@ -215,7 +219,8 @@ func (g *loginGroup) run(i int, batches ...string) {
 func (g *loginGroup) ask(i int, query string) string {
 	g.t.Helper()
 	var v sql.NullString
-	if err := g.replicas[i].DB.QueryRowContext(g.t.Context(), query).Scan(&v); err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if err := g.replicas[i].DB.QueryRowContext(g.t.Context(), query).Scan(&v); err != nil &&
+		!errors.Is(err, sql.ErrNoRows) {
 		g.t.Fatalf("%s: %v", query, err)
 	}
 	return v.String
@@ -238,7 +243,9 @@ func (g *loginGroup) carried() bool {
 		}
 	}
 	for i, m := range g.managers {
-		if m.leaseState().GrantedEpoch == 0 && g.cluster.Nodes[i].Server() != nil && m.logins.source.Revision != revision {
+		if m.leaseState().GrantedEpoch == 0 &&
+			g.cluster.Nodes[i].Server() != nil &&
+			m.logins.source.Revision != revision {
 			return false
 		}
 	}
@@ -250,10 +257,13 @@ func TestLogins_AreInForceOnTheNewPrimary(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		g.until("the first comparison", g.carried)
-		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [orders]", "CREATE SERVER ROLE [auditors]", "GRANT VIEW SERVER STATE TO [auditors]")
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [orders]",
+			"CREATE SERVER ROLE [auditors]", "GRANT VIEW SERVER STATE TO [auditors]")
 		g.round()
-		g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'", "ALTER SERVER ROLE [auditors] ADD MEMBER [web]", "DENY ALTER TRACE TO [web]",
-			"USE [orders]; CREATE USER [web] FOR LOGIN [web]; ALTER ROLE [db_datareader] ADD MEMBER [web]; CREATE TABLE t (v int)")
+		g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'",
+			"ALTER SERVER ROLE [auditors] ADD MEMBER [web]", "DENY ALTER TRACE TO [web]",
+			"USE [orders]; CREATE USER [web] FOR LOGIN [web]; ALTER ROLE [db_datareader] ADD MEMBER [web]; "+
+				"CREATE TABLE t (v int)")
 		hash := g.ask(0, "SELECT CONVERT(varchar(200), password_hash, 2) FROM sys.sql_logins WHERE name = N'web'")
 		if len(hash) != 140 {
 			t.Fatalf("the hash is %q", hash)
@@ -329,12 +339,15 @@ func TestLogins_DroppedByAPersonAreDroppedEverywhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		g.run(2, "CREATE LOGIN [local] WITH PASSWORD = N'Local;Passw0rd'")
-		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'",
+			"EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
 		g.until("the first comparison", g.carried)
 		if s := g.managers[1].status().Objects; s == nil || !slices.Contains(s.Jobs, "nightly is missing") {
 			t.Errorf("a job that is on the primary only: %+v", s)
 		}
-		g.until("nothing is missing", func() bool { return g.managers[0].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
+		g.until("nothing is missing", func() bool {
+			return g.managers[0].LoginRecord().Complete && g.managers[2].LoginRecord().Complete
+		})
 		g.run(0, "DROP LOGIN [web]")
 		g.round()
 		g.until("it is gone", g.carried)
@@ -343,7 +356,8 @@ func TestLogins_DroppedByAPersonAreDroppedEverywhere(t *testing.T) {
 				t.Errorf("on ag1-%d it is still there", i)
 			}
 		}
-		if s := g.managers[2].status().Objects; s == nil || !slices.Contains(s.Differences, ag.LoginDifference{Login: "local", What: "is only here"}) {
+		if s := g.managers[2].status().Objects; s == nil ||
+			!slices.Contains(s.Differences, ag.LoginDifference{Login: "local", What: "is only here"}) {
 			t.Errorf("a login that is on ag1-2 only: %+v", s)
 		}
 	})
@@ -420,7 +434,9 @@ func TestLogins_SADisabledAndRenamedStaysSo(t *testing.T) {
 		g.round()
 		g.until("all have it", g.carried)
 		for i := range g.managers {
-			if got := g.ask(i, "SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01"); got != "boss 1" {
+			if got := g.ask(i,
+				"SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals "+
+					"WHERE sid = 0x01"); got != "boss 1" {
 				t.Errorf("on ag1-%d it is %q", i, got)
 			}
 		}

@@ -35,7 +35,12 @@ func (lc *loginCreator) retry(now time.Duration) {
 	}
 }
 
-func (lc *loginCreator) create(ctx context.Context, c mssql.Conn, dial func(context.Context) (mssql.Conn, error), l ag.Login) error {
+func (lc *loginCreator) create(
+	ctx context.Context,
+	c mssql.Conn,
+	dial func(context.Context) (mssql.Conn, error),
+	l ag.Login,
+) error {
 	switch {
 	case !l.InDirectory():
 		return execSecret(ctx, c, tsql.CreateLogin(l))

@@ -27,8 +27,11 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 			}
 		})
 		g.until("the first comparison", g.carried)
-		g.run(0, `CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN [eve@corp.example] FROM EXTERNAL PROVIDER`,
-			`ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\ann]; ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\bob]; GRANT CONTROL SERVER TO [eve@corp.example]`)
+		g.run(
+			0,
+			`CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN [eve@corp.example] FROM EXTERNAL PROVIDER`,
+			`ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\ann]; ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\bob]; GRANT CONTROL SERVER TO [eve@corp.example]`,
+		)
 		reused.Store(true)
 		const fromDirectory = "SELECT STRING_AGG(name, ' ') FROM sys.server_principals WHERE type IN ('U', 'E')"
 		var told []ag.LoginDifference
@@ -58,7 +61,9 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 			t.Fatal(err)
 		}
 		w := SetWriter{Conn: target, Dial: g.managers[2].DialSysadmin}
-		if err := w.Logins(t.Context(), set.Logins, secrets.Hashes); err != nil || strings.Count(fmt.Sprint(w.Refused), why) != 2 || g.ask(2, fromDirectory) != `CORP\bob` {
+		if err := w.Logins(t.Context(), set.Logins, secrets.Hashes); err != nil ||
+			strings.Count(fmt.Sprint(w.Refused), why) != 2 ||
+			g.ask(2, fromDirectory) != `CORP\bob` {
 			t.Errorf("the restore has left %s, and refused %q: %v", g.ask(2, fromDirectory), w.Refused, err)
 		}
 	})
@@ -69,7 +74,9 @@ func TestLogins_ThePasswordOfAMasterKeyIsNoDifference(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		for i := range g.managers {
-			g.run(i, "EXEC sp_control_dbmasterkey_password @db_name = N'orders', @password = N'Key;Passw0rd', @action = N'add'")
+			g.run(i,
+				"EXEC sp_control_dbmasterkey_password @db_name = N'orders', @password = N'Key;Passw0rd', "+
+					"@action = N'add'")
 		}
 		g.run(0, "CREATE CREDENTIAL own WITH IDENTITY = 'x'")
 		g.fresh = true

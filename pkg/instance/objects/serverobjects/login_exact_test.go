@@ -17,9 +17,16 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]", "CREATE DATABASE [billing]", "CREATE DATABASE [crm]")
 		reader := []string{"db_datareader"}
-		want := ag.LoginTask{Name: "web", Password: somePassword, Apply: true, Databases: []ag.LoginDatabase{
-			{Name: "orders", Roles: []string{"db_owner"}}, {Name: "billing", Roles: reader}, {Name: "crm", Roles: reader},
-		}}
+		want := ag.LoginTask{
+			Name:     "web",
+			Password: somePassword,
+			Apply:    true,
+			Databases: []ag.LoginDatabase{
+				{Name: "orders", Roles: []string{"db_owner"}},
+				{Name: "billing", Roles: reader},
+				{Name: "crm", Roles: reader},
+			},
+		}
 		// pass keeps the record as the controller does.
 		pass := func() ag.LoginResult {
 			t.Helper()
@@ -36,14 +43,21 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 
 		want.Databases = []ag.LoginDatabase{{Name: "Orders", Roles: reader}}
 		r := pass()
-		all := []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader", "db_datawriter", "db_owner"}}, {Name: "billing", Roles: reader}, {Name: "crm", Roles: reader}}
+		all := []ag.LoginDatabase{
+			{Name: "orders", Roles: []string{"db_datareader", "db_datawriter", "db_owner"}},
+			{Name: "billing", Roles: reader},
+			{Name: "crm", Roles: reader},
+		}
 		if diff := cmp.Diff(all, r.Rights.Databases); diff != "" || !r.Rights.Complete || len(r.Differences) != 4 {
 			t.Errorf("additive: %+v\n%s", r, diff)
 		}
 
 		want.Exact = true
 		r = pass()
-		if diff := cmp.Diff([]ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader", "db_datawriter"}}, {Name: "crm"}}, r.Rights.Databases); diff != "" {
+		if diff := cmp.Diff([]ag.LoginDatabase{
+			{Name: "orders", Roles: []string{"db_datareader", "db_datawriter"}},
+			{Name: "crm"},
+		}, r.Rights.Databases); diff != "" {
 			t.Errorf("exact: %s", diff)
 		}
 		s.has("no user", rolesIn("billing", "web"))

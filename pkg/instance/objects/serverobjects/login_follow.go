@@ -34,11 +34,16 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	}
 	now := cp.Clock.Now().Mono
 	record := cp.LoginRecord()
-	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: cp.logins.source.Revision, Fresh: fresh})
+	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{
+		Epoch:    record.Epoch,
+		Revision: cp.logins.source.Revision,
+		Fresh:    fresh,
+	})
 	switch {
 	case managerapi.Unsupported(err):
 		cp.logins.with(func(l *loginCopies) { l.passed = true })
-		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica", primary)
+		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica",
+			primary)
 	case err != nil:
 		return err
 	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
@@ -57,13 +62,18 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	return nil
 }
 
-// makeEqual applies the plan and compares again until no action is left, because two logins may have to swap their names.
+// makeEqual applies the plan and compares again until no action is left, because two logins may have to
+// swap their names.
 func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
-	t := tries{done: map[string]objectsync.Action{}, failed: map[string]ag.LoginDifference{}, happened: map[string][]string{}}
+	t := tries{
+		done:     map[string]objectsync.Action{},
+		failed:   map[string]ag.LoginDifference{},
+		happened: map[string][]string{},
+	}
 	for range 6 {
 		here, err := readLogins(ctx, c)
 		if err != nil {
@@ -80,7 +90,8 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		plan := objectsync.Plan(list, here, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
-			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
+			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
+				"logins", plan.Lost)
 			t.happened[ag.NoticeChangeLost] = plan.Lost
 		}
 		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
@@ -90,7 +101,10 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
-		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool { _, known := t.failed[key(a)]; return known })
+		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
+			_, known := t.failed[key(a)]
+			return known
+		})
 		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
 			return err
 		}
@@ -104,7 +118,9 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		for _, f := range t.failed {
 			plan.Differences = append(plan.Differences, f)
 		}
-		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int { return strings.Compare(a.Login+a.What, b.Login+b.What) })
+		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int {
+			return strings.Compare(a.Login+a.What, b.Login+b.What)
+		})
 		known := map[string]bool{}
 		for _, k := range plan.Record.Known {
 			known[k.SID+k.Role] = true
@@ -112,7 +128,12 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
 			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
 		})
-		told := objectsync.List{Epoch: plan.Record.Epoch, Complete: plan.Record.Complete, Logins: plan.Record.AtHome(own), Dropped: plan.Record.Dropped}
+		told := objectsync.List{
+			Epoch:    plan.Record.Epoch,
+			Complete: plan.Record.Complete,
+			Logins:   plan.Record.AtHome(own),
+			Dropped:  plan.Record.Dropped,
+		}
 		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
 		if err != nil {
 			return err
@@ -134,8 +155,8 @@ type tries struct {
 	happened map[string][]string
 }
 
-// carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only if the session fails
-// or the server has become the primary.
+// carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only
+// if the session fails or the server has become the primary.
 func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t tries) error {
 	for _, a := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
@@ -144,7 +165,11 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 		k := key(a)
 		name := cmp.Or(a.Login.Name, a.Local.Name)
 		if reflect.DeepEqual(t.done[k], a) {
-			t.failed[k] = ag.LoginDifference{Login: name, What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") + ": SQL Server accepts the change and does not make it"}
+			t.failed[k] = ag.LoginDifference{
+				Login: name,
+				What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") +
+					": SQL Server accepts the change and does not make it",
+			}
 			continue
 		}
 		t.done[k] = a
@@ -166,8 +191,8 @@ func key(a objectsync.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
-// sameSA copies the primary's hash of the sa password into ours if both hashes match the password in the Secret. Each server salts its own
-// hash, so the first comparison otherwise finds a false difference.
+// sameSA copies the primary's hash of the sa password into ours if both hashes match the password in the Secret. Each
+// server salts its own hash, so the first comparison otherwise finds a false difference.
 func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 	i := slices.IndexFunc(theirs, ofSA)
@@ -181,13 +206,19 @@ func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	}
 }
 
-// execSecret runs a statement that contains a password or its hash. It replaces an error message that may quote the hash.
+// execSecret runs a statement that contains a password or its hash. It replaces an error message that may
+// quote the hash.
 func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 	err := c.Exec(ctx, statement.Text())
 	if e := mssql.AsError(err); e != nil && strings.Contains(e.Message, "0x") {
-		return &ag.Error{Kind: e.Kind, Number: e.Number, All: e.All, Message: "SQL Server does not accept the statement"}
+		return &ag.Error{
+			Kind:    e.Kind,
+			Number:  e.Number,
+			All:     e.All,
+			Message: "SQL Server does not accept the statement",
+		}
 	}
 	return err
 }
@@ -195,7 +226,8 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 // msgMustChange is the error for changing the policy or the hash of a login that must change its password.
 const msgMustChange = 15128
 
-// alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that option and tries again.
+// alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that
+// option and tries again.
 func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
@@ -245,7 +277,8 @@ func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Actio
 		if !a.Disable {
 			return "", "", nil // a later action gives the login the name that it has on the primary
 		}
-		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
+		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's",
+			"login", a.Local.Name, "renamed", free)
 		if a.Local.Kind != ag.LoginRole {
 			err = exec(tsql.DisableLogin(free))
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// workOnMonitoring keeps or deletes the login for monitoring tools on the primary, from which the secondaries copy it. A contained
-// group has it on both sides, because a tool's connection string decides on which it logs in.
+// workOnMonitoring keeps or deletes the login for monitoring tools on the primary, from which the secondaries copy it.
+// A contained group has it on both sides, because a tool's connection string decides on which it logs in.
 func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
@@ -52,22 +52,27 @@ func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.Log
 		if err := execSecret(ctx, a.conn, tsql.ChangeLogin(have, want)); err != nil {
 			return err
 		}
-		a.cp.Log.Info("Login for monitoring tools was changed", "login", want.Name, "changed", objectsync.Differences(have, want))
+		a.cp.Log.Info("Login for monitoring tools was changed",
+			"login", want.Name, "changed", objectsync.Differences(have, want))
 	}
 	if copied {
 		r.Behind, r.Silent = a.cp.copiesOf(want)
 	}
 	switch {
 	case !a.task.Delete && len(denied) > 0:
-		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL", want.Name, strings.Join(denied, " and "))
+		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL",
+			want.Name, strings.Join(denied, " and "))
 	case !a.task.Delete && want.Disabled:
 		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
-	case !a.task.Delete, copied && len(r.Behind) > 0: // a secondary cannot drop a login that is in use, so it must lose its rights first
+	// a secondary cannot drop a login that is in use, so it must lose its rights first
+	case !a.task.Delete, copied && len(r.Behind) > 0:
 		return nil
 	}
 	err = a.exec(ctx, tsql.DropLogin(want))
 	if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
-		return ag.NeedPerson(ag.ReasonInUse, "login %s has lost its rights on the server, and is dropped when it is no longer in use: %s", want.Name, e.Message)
+		return ag.NeedPerson(ag.ReasonInUse,
+			"login %s has lost its rights on the server, and is dropped when it is no longer in use: %s",
+			want.Name, e.Message)
 	}
 	return err
 }
@@ -103,7 +108,9 @@ func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag
 		have, err = a.findMonitoring(ctx)
 	}
 	if taken {
-		return have, ag.NeedPerson(ag.ReasonNameTaken, "the server has another login or role %s, which the operator does not take over. Drop it, or choose another spec.monitoringLogin.name", named.Name)
+		return have, ag.NeedPerson(ag.ReasonNameTaken,
+			"the server has another login or role %s, which the operator does not take over. "+
+				"Drop it, or choose another spec.monitoringLogin.name", named.Name)
 	}
 	return have, err
 }

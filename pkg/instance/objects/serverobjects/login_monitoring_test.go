@@ -49,8 +49,12 @@ func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)")
 		task := watcher()
 		rights := map[string]bool{
-			seeState: true, "SELECT name FROM sys.master_files": true,
-			"USE orders": false, "SELECT v FROM orders.dbo.t": false, "CREATE DATABASE mine": false, "CREATE LOGIN x WITH PASSWORD = N'Other;Passw0rd'": false,
+			seeState:                            true,
+			"SELECT name FROM sys.master_files": true,
+			"USE orders":                        false,
+			"SELECT v FROM orders.dbo.t":        false,
+			"CREATE DATABASE mine":              false,
+			"CREATE LOGIN x WITH PASSWORD = N'Other;Passw0rd'": false,
 		}
 		monitor(t, s.m, task, "")
 		s.may(task.Name, task.Password, rights)
@@ -68,7 +72,8 @@ func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 			return l
 		}
 		before := read()
-		s.run("ALTER SERVER ROLE sysadmin ADD MEMBER watcher", "GRANT CONNECT ANY DATABASE TO watcher", "REVOKE VIEW SERVER STATE FROM watcher")
+		s.run("ALTER SERVER ROLE sysadmin ADD MEMBER watcher",
+			"GRANT CONNECT ANY DATABASE TO watcher", "REVOKE VIEW SERVER STATE FROM watcher")
 		if monitor(t, s.m, task, ""); !reflect.DeepEqual(before, read()) {
 			t.Errorf("the login was %+v, and is %+v", before, read())
 		}
@@ -89,7 +94,10 @@ func TestMonitoring_KeepsWhatAPersonHasForbidden(t *testing.T) {
 		s := startApplicationServer(t)
 		task := watcher()
 		monitor(t, s.m, task, "")
-		for forbid, allow := range map[string]string{"DENY VIEW SERVER STATE TO watcher": "REVOKE VIEW SERVER STATE FROM watcher", "ALTER LOGIN watcher DISABLE": "ALTER LOGIN watcher ENABLE"} {
+		for forbid, allow := range map[string]string{
+			"DENY VIEW SERVER STATE TO watcher": "REVOKE VIEW SERVER STATE FROM watcher",
+			"ALTER LOGIN watcher DISABLE":       "ALTER LOGIN watcher ENABLE",
+		} {
 			s.run(forbid)
 			monitor(t, s.m, task, ag.ReasonLoginRefused)
 			s.may(task.Name, task.Password, map[string]bool{seeState: false})
@@ -115,7 +123,10 @@ func TestMonitoring_AndOtherLoginsStayApart(t *testing.T) {
 		s.may("WATCHER", task.Password, foreign)
 		s.may("agent", task.Password, map[string]bool{seeState: true}) // a new password does not wait for the name
 
-		for _, object := range []ag.LoginTask{{Name: "AGENT", Password: task.Password}, {Name: "agent", Password: "Third;Passw0rd", SID: ag.SIDOfMonitoring, Asked: true}} {
+		for _, object := range []ag.LoginTask{
+			{Name: "AGENT", Password: task.Password},
+			{Name: "agent", Password: "Third;Passw0rd", SID: ag.SIDOfMonitoring, Asked: true},
+		} {
 			s.waits(object, ag.ReasonLoginRefused)
 		}
 		s.done(ag.LoginTask{Name: "agent", SID: ag.SIDOfMonitoring, Delete: true})
@@ -161,7 +172,8 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 		})
 		monitor(t, g.managers[1], remove, ag.ReasonInUse)
 		for i, c := range tools {
-			if _, err := g.login(i+1, task.Name, string(task.Password)); err == nil || c.Exec(t.Context(), seeState) == nil {
+			if _, err := g.login(i+1, task.Name, string(task.Password)); err == nil ||
+				c.Exec(t.Context(), seeState) == nil {
 				t.Errorf("on replica %d, a tool can still log in, or its open session has the rights", i+1)
 			}
 			_ = c.Close()

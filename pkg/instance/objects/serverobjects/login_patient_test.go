@@ -30,7 +30,7 @@ func TestLogins_RoundsDoNotWaitForALockForGood(t *testing.T) {
 	m := newTestReplica(t)
 	m.Dial = func(context.Context, string, string) (mssql.Conn, error) { return &blockedConn{}, nil }
 	synctest.Test(t, func(t *testing.T) {
-		c, err := (m.NewSysadminSession()).Open(t.Context())
+		c, err := m.NewSysadminSession().Open(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,20 +19,25 @@ import (
 // classPrincipal is the class of a permission on a login or role, as opposed to one on the server.
 const classPrincipal = 101
 
-// errRoleLost means that the instance manager's login is not sysadmin. It then sees few logins, and the others would look
-// dropped.
-var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
+// errRoleLost means that the instance manager's login is not sysadmin. It then sees few logins, and the
+// others would look dropped.
+var errRoleLost = errors.New("the login " + local.ManagerLogin +
+	" is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
 	tsql.AddToSysadmin(local.ManagerLogin))
 
-// readLogins reads the logins and server roles that are copied, with their memberships and permissions, and the database names. It returns
-// errRoleLost unless the session is a sysadmin, because other sessions see no password hashes.
+// readLogins reads the logins and server roles that are copied, with their memberships and permissions,
+// and the database names. It returns errRoleLost unless the session is a sysadmin, because other sessions
+// see no password hashes.
 func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 	results, err := c.Query(ctx, tsql.ServerLogins())
 	if err != nil {
 		return objectsync.Server{}, fmt.Errorf("read the logins: %w", err)
 	}
 	if len(results) != tsql.ServerLoginsSets {
-		return objectsync.Server{}, fmt.Errorf("read the logins: the server answered %d result sets where %d were asked for", len(results), tsql.ServerLoginsSets)
+		return objectsync.Server{}, fmt.Errorf(
+			"read the logins: the server answered %d result sets where %d were asked for",
+			len(results), tsql.ServerLoginsSets,
+		)
 	}
 	var s objectsync.Server
 	sees := false
@@ -44,10 +49,15 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 		}
 		index[row.Int("principal_id")] = len(s.Logins)
 		s.Logins = append(s.Logins, ag.Login{
-			Name: name, Kind: ag.LoginKind(strings.TrimSpace(row.Text("type"))), SID: strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
-			Hash: row.Bytes("password_hash"), Disabled: row.Bool("is_disabled"),
-			CheckPolicy: row.Bool("is_policy_checked"), CheckExpiration: row.Bool("is_expiration_checked"),
-			Database: row.Text("default_database_name"), Language: row.Text("default_language_name"),
+			Name:            name,
+			Kind:            ag.LoginKind(strings.TrimSpace(row.Text("type"))),
+			SID:             strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
+			Hash:            row.Bytes("password_hash"),
+			Disabled:        row.Bool("is_disabled"),
+			CheckPolicy:     row.Bool("is_policy_checked"),
+			CheckExpiration: row.Bool("is_expiration_checked"),
+			Database:        row.Text("default_database_name"),
+			Language:        row.Text("default_language_name"),
 		})
 	}
 	for _, row := range results[1].All() {
@@ -62,7 +72,10 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 			continue
 		}
 		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
-			State: row.Text("state_desc"), Name: row.Text("permission_name"), On: on, OnRole: strings.TrimSpace(row.Text("on_type")) == string(ag.LoginRole),
+			State:  row.Text("state_desc"),
+			Name:   row.Text("permission_name"),
+			On:     on,
+			OnRole: strings.TrimSpace(row.Text("on_type")) == string(ag.LoginRole),
 		})
 	}
 	for i := range s.Logins {

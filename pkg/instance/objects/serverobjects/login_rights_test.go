@@ -24,15 +24,19 @@ func TestLogins_WithRightsOnEachOtherAreCopiedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		g.until("the first comparison", g.carried)
-		g.run(0, "CREATE LOGIN [api] WITH PASSWORD = N'First;Passw0rd'", "CREATE LOGIN [batch] WITH PASSWORD = N'First;Passw0rd'",
+		g.run(0, "CREATE LOGIN [api] WITH PASSWORD = N'First;Passw0rd'",
+			"CREATE LOGIN [batch] WITH PASSWORD = N'First;Passw0rd'",
 			"GRANT IMPERSONATE ON LOGIN::[api] TO [batch]", "GRANT IMPERSONATE ON LOGIN::[batch] TO [api]",
-			"CREATE SERVER ROLE [a team]", "CREATE SERVER ROLE [the staff]", "ALTER SERVER ROLE [the staff] ADD MEMBER [a team]", "ALTER SERVER ROLE [a team] ADD MEMBER [api]")
+			"CREATE SERVER ROLE [a team]",
+			"CREATE SERVER ROLE [the staff]",
+			"ALTER SERVER ROLE [the staff] ADD MEMBER [a team]", "ALTER SERVER ROLE [a team] ADD MEMBER [api]")
 		whole := func(i int) {
 			t.Helper()
 			if _, err := g.login(i, "api", "First;Passw0rd"); err != nil {
 				t.Errorf("ag1-%d: the application is locked out: %v", i, err)
 			}
-			if got := g.ask(i, rightsOf+"N'api'") + "," + g.ask(i, rightsOf+"N'batch'"); got != "GRANT IMPERSONATE batch,GRANT IMPERSONATE api" {
+			if got := g.ask(i, rightsOf+"N'api'") + "," +
+				g.ask(i, rightsOf+"N'batch'"); got != "GRANT IMPERSONATE batch,GRANT IMPERSONATE api" {
 				t.Errorf("ag1-%d: %s", i, got)
 			}
 			if got := g.ask(i, "SELECT IS_SRVROLEMEMBER(N'the staff', N'api')"); got != "1" {
@@ -45,7 +49,8 @@ func TestLogins_WithRightsOnEachOtherAreCopiedAtOnce(t *testing.T) {
 		g.until("all have said so", func() bool {
 			return len(g.managers[0].LoginRecord().Unsent) == 0 && g.managers[1].LoginRecord().Complete
 		})
-		g.run(0, "DROP LOGIN [api]", "DROP LOGIN [batch]", "ALTER SERVER ROLE [the staff] DROP MEMBER [a team]", "DROP SERVER ROLE [a team]", "DROP SERVER ROLE [the staff]")
+		g.run(0, "DROP LOGIN [api]", "DROP LOGIN [batch]", "ALTER SERVER ROLE [the staff] DROP MEMBER [a team]",
+			"DROP SERVER ROLE [a team]", "DROP SERVER ROLE [the staff]")
 		g.restart(0)
 		g.round()
 		whole(0)
@@ -60,7 +65,10 @@ func TestLogins_RightsOfEverybodyAreCopied(t *testing.T) {
 			g.run(i, "CREATE LOGIN [shop] WITH PASSWORD = N'First;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10")
 		}
 		g.until("the first comparison", g.carried)
-		if s := g.managers[1].status().Objects; !slices.Contains(s.Differences, ag.LoginDifference{Login: "shop", What: "differs in password"}) {
+		if s := g.managers[1].status().Objects; !slices.Contains(s.Differences, ag.LoginDifference{
+			Login: "shop",
+			What:  "differs in password",
+		}) {
 			t.Errorf("a login that was there before is not left alone: %+v", s.Differences)
 		}
 		g.run(0, "ALTER LOGIN [shop] WITH PASSWORD = N'Second;Passw0rd'")
@@ -87,7 +95,10 @@ func TestLogins_AChangeWithoutEffectIsNamed(t *testing.T) {
 		list := g.managers[1].logins.source
 		list.Logins = slices.Clone(list.Logins)
 		i := slices.IndexFunc(list.Logins, func(l ag.Login) bool { return l.Name == "web" })
-		list.Logins[i].Permissions = append(slices.Clone(list.Logins[i].Permissions), ag.ServerPermission{State: "GRANT", Name: "A RIGHT OF 2031"})
+		list.Logins[i].Permissions = append(slices.Clone(list.Logins[i].Permissions), ag.ServerPermission{
+			State: "GRANT",
+			Name:  "A RIGHT OF 2031",
+		})
 		if err := g.managers[1].makeEqual(t.Context(), g.sessions[1], list); err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +118,8 @@ func TestLogins_AManagerWithoutItsRoleDropsNone(t *testing.T) {
 		g.until("the first comparison", g.carried)
 		g.run(0, "ALTER SERVER ROLE [sysadmin] DROP MEMBER [kubectl_mssql_manager]")
 		_, err := g.managers[0].copyLogins(t.Context(), g.sessions[0], false)
-		if err == nil || !strings.Contains(err.Error(), "ALTER SERVER ROLE [sysadmin] ADD MEMBER [kubectl_mssql_manager]") {
+		if err == nil ||
+			!strings.Contains(err.Error(), "ALTER SERVER ROLE [sysadmin] ADD MEMBER [kubectl_mssql_manager]") {
 			t.Errorf("the manager says %v", err)
 		}
 		g.roundOf(1)
@@ -152,7 +164,10 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 		_ = c.Close()
 		g.restart(2)
 		g.until("it is compared", func() bool { return m.LoginRecord().Complete })
-		if got := g.ask(0, "SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01"); got != "boss 1" {
+		if got := g.ask(
+			0,
+			"SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01",
+		); got != "boss 1" {
 			t.Fatalf("on the primary it is %q", got)
 		}
 		here, err := m.DialOwn(t.Context())
@@ -164,7 +179,9 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i := slices.IndexFunc(server.Logins, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); server.Logins[i].Name != "boss" || !server.Logins[i].Disabled {
+		if i := slices.IndexFunc(server.Logins, func(l ag.Login) bool {
+			return l.SID == ag.SIDOfSA
+		}); server.Logins[i].Name != "boss" || !server.Logins[i].Disabled {
 			t.Errorf("on the new replica it is %q, disabled: %t", server.Logins[i].Name, server.Logins[i].Disabled)
 		}
 	})
@@ -175,7 +192,9 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
-		g.until("nothing is missing", func() bool { return g.managers[1].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
+		g.until("nothing is missing", func() bool {
+			return g.managers[1].LoginRecord().Complete && g.managers[2].LoginRecord().Complete
+		})
 		for i, m := range g.managers {
 			write(t, m.Options.SAPasswordFile, "Of;The;Secret1")
 			if err := m.FollowSASecret(t.Context()); err != nil {
@@ -201,7 +220,8 @@ func TestLogins_KeepADefaultDatabaseThatOtherServersLack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
-		g.run(0, "CREATE DATABASE [scratch]", "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [scratch]")
+		g.run(0, "CREATE DATABASE [scratch]",
+			"CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [scratch]")
 		g.until("the first comparison", g.carried)
 		database := func(i int) string {
 			return g.ask(i, "SELECT default_database_name FROM sys.server_principals WHERE name = N'etl'")

@@ -41,18 +41,27 @@ func (s *applicationServer) has(want, query string) {
 // rolesIn asks for the roles of a user in a database.
 func rolesIn(database, user string) string {
 	sys := database + ".sys."
-	return "SELECT COALESCE((SELECT COALESCE((SELECT STRING_AGG(r.name, N' ') FROM " + sys + "database_role_members AS m JOIN " + sys +
-		"database_principals AS r ON r.principal_id = m.role_principal_id WHERE m.member_principal_id = u.principal_id), N'no role') FROM " + sys +
+	return "SELECT COALESCE((SELECT COALESCE((SELECT STRING_AGG(r.name, N' ') FROM " + sys +
+		"database_role_members AS m JOIN " + sys +
+		"database_principals AS r ON r.principal_id = m.role_principal_id WHERE m.member_principal_id = " +
+		"u.principal_id), N'no role') FROM " + sys +
 		"database_principals AS u WHERE u.name = N'" + user + "'), N'no user')"
 }
 
 func inOrders(login string, roles ...string) ag.LoginTask {
-	return ag.LoginTask{Name: login, Password: somePassword, Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: roles}}}
+	return ag.LoginTask{
+		Name:      login,
+		Password:  somePassword,
+		Apply:     true,
+		Databases: []ag.LoginDatabase{{Name: "orders", Roles: roles}},
+	}
 }
 
 const (
-	noteRights = "CREATE TRIGGER note ON DATABASE FOR CREATE_USER, ALTER_USER, DROP_USER, ADD_ROLE_MEMBER, DROP_ROLE_MEMBER AS INSERT dbo.noted VALUES (IS_SRVROLEMEMBER(N'sysadmin'))"
-	noted      = "SELECT CONCAT(COUNT(*), N' runs, ', COALESCE(SUM(sysadmin), 0), N' as sysadmin') FROM orders.dbo.noted"
+	noteRights = "CREATE TRIGGER note ON DATABASE FOR CREATE_USER, ALTER_USER, DROP_USER, ADD_ROLE_MEMBER, " +
+		"DROP_ROLE_MEMBER AS INSERT dbo.noted VALUES (IS_SRVROLEMEMBER(N'sysadmin'))"
+	noted = "SELECT CONCAT(COUNT(*), N' runs, ', COALESCE(SUM(sysadmin), 0), " +
+		"N' as sysadmin') FROM orders.dbo.noted"
 )
 
 func TestLoginTask_TriggersOfADatabaseGetNoRightsOnTheServer(t *testing.T) {
@@ -76,7 +85,8 @@ func TestLoginTask_TriggersOfADatabaseGetNoRightsOnTheServer(t *testing.T) {
 func TestLoginTask_ChangesNothingWhereItCannotBeConfined(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := startApplicationServer(t, "CREATE DATABASE [orders]", "CREATE TABLE orders.dbo.noted (sysadmin int)", "ALTER DATABASE [orders] SET TRUSTWORTHY ON")
+		s := startApplicationServer(t, "CREATE DATABASE [orders]", "CREATE TABLE orders.dbo.noted (sysadmin int)",
+			"ALTER DATABASE [orders] SET TRUSTWORTHY ON")
 		web := inOrders("web", "db_datareader")
 		s.done(web)
 		s.in("orders", "sa", simserver.SAPassword, noteRights)
@@ -90,8 +100,10 @@ func TestLoginTask_ChangesNothingWhereItCannotBeConfined(t *testing.T) {
 		restore := func() {
 			t.Helper()
 			file := tsql.Literal(filepath.Join(t.TempDir(), "orders.bak"))
-			s.run("CREATE LOGIN [far] WITH PASSWORD = N'"+somePassword+"'", "ALTER AUTHORIZATION ON DATABASE::[orders] TO [far]", "BACKUP DATABASE [orders] TO DISK = "+file,
-				"ALTER DATABASE [orders] SET SINGLE_USER WITH ROLLBACK IMMEDIATE", "DROP DATABASE [orders]", "DROP LOGIN [far]", "RESTORE DATABASE [orders] FROM DISK = "+file)
+			s.run("CREATE LOGIN [far] WITH PASSWORD = N'"+somePassword+"'",
+				"ALTER AUTHORIZATION ON DATABASE::[orders] TO [far]", "BACKUP DATABASE [orders] TO DISK = "+file,
+				"ALTER DATABASE [orders] SET SINGLE_USER WITH ROLLBACK IMMEDIATE",
+				"DROP DATABASE [orders]", "DROP LOGIN [far]", "RESTORE DATABASE [orders] FROM DISK = "+file)
 		}
 		restore()
 		s.done(inOrders("third"))
@@ -111,14 +123,21 @@ func TestLoginTask_NeverTouchesALoginOfTheServerOrTheOperator(t *testing.T) {
 		refused := func(name, sid string) {
 			t.Helper()
 			for _, known := range []string{"", sid} {
-				s.waits(ag.LoginTask{Name: name, SID: known, Asked: true, Password: somePassword, Earlier: []ag.Password{simserver.SAPassword}}, ag.ReasonLoginRefused)
+				s.waits(ag.LoginTask{
+					Name:     name,
+					SID:      known,
+					Asked:    true,
+					Password: somePassword,
+					Earlier:  []ag.Password{simserver.SAPassword},
+				}, ag.ReasonLoginRefused)
 			}
 			if r := s.done(ag.LoginTask{Name: name, SID: sid, Delete: true}); r.Kept == "" {
 				t.Errorf("%s is said to be dropped", name)
 			}
 		}
 		var sid string
-		if err := s.db.QueryRowContext(t.Context(), "SELECT CONVERT(varchar(200), SUSER_SID(N'kubectl_mssql'), 2)").Scan(&sid); err != nil {
+		if err := s.db.QueryRowContext(t.Context(),
+			"SELECT CONVERT(varchar(200), SUSER_SID(N'kubectl_mssql'), 2)").Scan(&sid); err != nil {
 			t.Fatal(err)
 		}
 		refused("ｋubectl_mssql", sid)
@@ -138,8 +157,11 @@ func TestLoginTask_AdoptsNoLoginWithRightsOnTheServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE SERVER ROLE [auditors]")
 		for name, right := range map[string]string{
-			"chief": "ALTER SERVER ROLE [sysadmin] ADD MEMBER [chief]", "auditor": "ALTER SERVER ROLE [auditors] ADD MEMBER [auditor]",
-			"viewer": "GRANT VIEW SERVER STATE TO [viewer]", "actor": "GRANT IMPERSONATE ON LOGIN::[sa] TO [actor]", "keeper": "CREATE SERVER ROLE [kept] AUTHORIZATION [keeper]",
+			"chief":   "ALTER SERVER ROLE [sysadmin] ADD MEMBER [chief]",
+			"auditor": "ALTER SERVER ROLE [auditors] ADD MEMBER [auditor]",
+			"viewer":  "GRANT VIEW SERVER STATE TO [viewer]",
+			"actor":   "GRANT IMPERSONATE ON LOGIN::[sa] TO [actor]",
+			"keeper":  "CREATE SERVER ROLE [kept] AUTHORIZATION [keeper]",
 		} {
 			want := ag.LoginTask{Name: name, Password: somePassword}
 			sid := s.done(want).SID
@@ -158,14 +180,16 @@ func TestLoginTask_AdoptsNoLoginWithRightsOnTheServer(t *testing.T) {
 func TestLoginTask_GivesNoRoleThatLeadsOutOfATrustedDatabase(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := startApplicationServer(t, "CREATE DATABASE [orders]", "ALTER DATABASE [orders] SET TRUSTWORTHY ON", "CREATE LOGIN [old] WITH PASSWORD = N'"+somePassword+"'")
+		s := startApplicationServer(t, "CREATE DATABASE [orders]", "ALTER DATABASE [orders] SET TRUSTWORTHY ON",
+			"CREATE LOGIN [old] WITH PASSWORD = N'"+somePassword+"'")
 		for _, role := range []string{"db_owner", "ｄb_owner", "db_securityadmin", "db_ddladmin"} {
 			s.waits(inOrders("web", role), ag.ReasonRoleRefused)
 		}
 		s.has("no role", rolesIn("orders", "web"))
 
 		// A user without a login brings its roles along.
-		s.in("orders", "sa", simserver.SAPassword, "CREATE USER [old]", "ALTER ROLE [db_owner] ADD MEMBER [old]", "DROP LOGIN [old]")
+		s.in("orders", "sa", simserver.SAPassword, "CREATE USER [old]", "ALTER ROLE [db_owner] ADD MEMBER [old]",
+			"DROP LOGIN [old]")
 		s.waits(inOrders("old"), ag.ReasonRoleRefused)
 		if _, err := s.asks("old", somePassword, "USE [orders]"); err == nil {
 			t.Error("the new login has the user that is in db_owner")
@@ -189,7 +213,8 @@ func TestLoginTask_ANewLoginInheritsNothingOfADeletedOne(t *testing.T) {
 		s.done(inOrders("mig", "db_datareader"))
 		s.has("db_datareader", rolesIn("orders", "mig"))
 
-		s.in("orders", "sa", simserver.SAPassword, "CREATE TRIGGER keep ON DATABASE FOR DROP_USER AS THROW 50000, N'users stay', 1")
+		s.in("orders", "sa", simserver.SAPassword,
+			"CREATE TRIGGER keep ON DATABASE FOR DROP_USER AS THROW 50000, N'users stay', 1")
 		if r := remove(inOrders("mig", "db_owner")); len(r.Differences) != 1 {
 			t.Errorf("a user that cannot be dropped is not named: %+v", r)
 		}

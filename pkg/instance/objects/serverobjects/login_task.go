@@ -97,8 +97,10 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 		return a.drop(ctx, l)
 	case windows:
 		l, lookedUp, err = a.keepWindows(ctx, l)
-	case (t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName) || (t.SID == l.SID && lacksPassword(l.Login)):
-		// The login came back from a backup, and this object had it then. The object's Secret or the login's password is lost.
+	case (t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName) ||
+		(t.SID == l.SID && lacksPassword(l.Login)):
+		// The login came back from a backup, and this object had it then. The object's Secret or the
+		// login's password is lost.
 		a.task.SID = l.SID
 		a.task.Asked = true
 		fallthrough
@@ -129,7 +131,13 @@ type serverLogin struct {
 }
 
 func (l serverLogin) found() objectsync.FoundLogin {
-	return objectsync.FoundLogin{Exists: l.Name != "", Name: l.Name, SID: l.SID, SQL: l.Kind == ag.LoginSQL, Powerful: l.powerful}
+	return objectsync.FoundLogin{
+		Exists:   l.Name != "",
+		Name:     l.Name,
+		SID:      l.SID,
+		SQL:      l.Kind == ag.LoginSQL,
+		Powerful: l.powerful,
+	}
 }
 
 // find reads the task's login. It returns the zero value if the login does not exist.
@@ -138,14 +146,19 @@ func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
 	if err != nil || r == nil {
 		return l, err
 	}
-	return serverLogin{powerful: r.Bool(tsql.LoginPowerful), Login: ag.Login{
-		Name: r.Text("name"), Kind: ag.LoginKind(strings.TrimSpace(r.Text("type"))),
-		SID: strings.ToUpper(hex.EncodeToString(r.Bytes("sid"))), Hash: r.Bytes("password_hash"),
-	}}, nil
+	return serverLogin{
+		powerful: r.Bool(tsql.LoginPowerful),
+		Login: ag.Login{
+			Name: r.Text("name"),
+			Kind: ag.LoginKind(strings.TrimSpace(r.Text("type"))),
+			SID:  strings.ToUpper(hex.EncodeToString(r.Bytes("sid"))),
+			Hash: r.Bytes("password_hash"),
+		},
+	}, nil
 }
 
-// keep creates the login or sets its password to the one in its Secret, and returns the resulting login. It returns an error if the operator
-// must not create or take over the login.
+// keep creates the login or sets its password to the one in its Secret, and returns the resulting login. It returns an
+// error if the operator must not create or take over the login.
 func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin, error) {
 	found, err := a.compare(ctx, l)
 	if err != nil {
@@ -158,18 +171,29 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	case objectsync.LoginNothing:
 		return l, nil
 	case objectsync.LoginDropped:
-		return l, ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server: the operator does not create it again until a person asks for it", name)
+		return l, ag.NeedPerson(ag.ReasonDropped,
+			"login %s existed and was dropped on the server: the operator does not create it again until a "+
+				"person asks for it", name)
 	case objectsync.LoginNoLogin:
-		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server has a role, or a login without a password, that is called %s", name)
+		return l, ag.NeedPerson(ag.ReasonNameTaken,
+			"the server has a role, or a login without a password, that is called %s", name)
 	case objectsync.LoginReserved:
-		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s is sa, or another login of SQL Server or of the operator: no object can have it. Choose another name", name)
+		return l, ag.NeedPerson(ag.ReasonLoginRefused,
+			"login %s is sa, or another login of SQL Server or of the operator: no object can have it. "+
+				"Choose another name", name)
 	case objectsync.LoginPowerful:
-		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s exists and has a server role or a permission on the server, so the operator does not take it over. "+
-			"Choose another name, or take these rights away until the object is ready", name)
+		return l, ag.NeedPerson(ag.ReasonLoginRefused,
+			"login %s exists and has a server role or a permission on the server, so the operator does not "+
+				"take it over. "+
+				"Choose another name, or take these rights away until the object is ready", name)
 	case objectsync.LoginOtherName:
-		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server takes the name %s for its login %s. Write it as the server does, or choose another name", name, l.Name)
+		return l, ag.NeedPerson(ag.ReasonNameTaken,
+			"the server takes the name %s for its login %s. Write it as the server does, or choose another name",
+			name, l.Name)
 	case objectsync.LoginForeign:
-		return l, ag.NeedPerson(ag.ReasonPasswordDiffers, "login %s exists with another password than the one in its Secret, so the operator does not change it", name)
+		return l, ag.NeedPerson(ag.ReasonPasswordDiffers,
+			"login %s exists with another password than the one in its Secret, so the operator does not change it",
+			name)
 	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
 		a.cp.Log.Info("Login of an application is created", "login", name)
@@ -183,8 +207,8 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	return a.find(ctx)
 }
 
-// compare collects the facts that decide whether the operator may manage the login: which known password it has or, if it is missing,
-// whether a user dropped it.
+// compare collects the facts that decide whether the operator may manage the login: which known password it has or, if
+// it is missing, whether a user dropped it.
 func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
 	f = l.found()
 	if f.Refusal(a.task) != "" {
@@ -211,8 +235,8 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 	return f, nil
 }
 
-// has reports whether p is the password of the login. It tries to log in only if the hash format is unknown, because a wrong password leaves
-// a failed login in the error log.
+// has reports whether p is the password of the login. It tries to log in only if the hash format is unknown, because a
+// wrong password leaves a failed login in the error log.
 func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
 	if l.Hash.Known() {
 		return a.cp.verified.match(l, p, l.Hash.Of), nil
@@ -220,9 +244,9 @@ func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (b
 	return a.cp.ApplicationPasswordWorks(ctx, l.Name, string(p))
 }
 
-// droppedByPerson reports whether a user dropped the missing login with this SID. In a group, the primary's record lists the logins that
-// disappeared while the server ran; the error means that the record is not current yet. On a standalone server and inside a
-// contained group the result is always true.
+// droppedByPerson reports whether a user dropped the missing login with this SID. In a group, the primary's record
+// lists the logins that disappeared while the server ran; the error means that the record is not current yet. On a
+// standalone server and inside a contained group the result is always true.
 func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 	if cp.Config.Group == "" || cp.Config.Contained {
 		return true, nil
@@ -232,7 +256,10 @@ func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 	logins := cp.logins.logins
 	cp.logins.mu.Unlock()
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
-		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}
+		return false, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it",
+		}
 	}
 	return slices.ContainsFunc(cp.LoginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
@@ -243,19 +270,22 @@ var (
 	loginInUse   = []int32{15434, 15174}
 )
 
-// refusal returns err with a message that does not contain the password. A rejected password gets the reason ag.ReasonWeakPassword.
+// refusal returns err with a message that does not contain the password. A rejected password gets the reason
+// ag.ReasonWeakPassword.
 func (a applicationLogin) refusal(err error) error {
 	e := *mssql.AsError(err)
 	if strings.Contains(e.Message, string(a.task.Password)) {
 		e.Message = "SQL Server does not accept the statement"
 	}
 	if slices.ContainsFunc(weakPassword, e.Has) {
-		return ag.NeedPerson(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s", a.task.Name, e.Message)
+		return ag.NeedPerson(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s",
+			a.task.Name, e.Message)
 	}
 	return &e
 }
 
-// drop drops the application's login and then its database users. It keeps a login that has the same name but another SID.
+// drop drops the application's login and then its database users. It keeps a login that has the same name
+// but another SID.
 func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
 	if a.task.SID == "" {
 		return &ag.LoginResult{}, nil
@@ -305,19 +335,24 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 	return err
 }
 
-// copiesOf returns the replicas that have not confirmed the current state of the login (behind), and those that have not requested the list
-// recently (silent).
+// copiesOf returns the replicas that have not confirmed the current state of the login (behind), and those that have
+// not requested the list recently (silent).
 func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 	now, members := cp.Clock.Now().Mono, cp.View.Snapshot().Local.Configured
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool {
 		// Of an application's login, only the password is known here.
-		return l.SID == login.SID && slices.Equal(l.Hash, login.Hash) && (l.SID != ag.SIDOfMonitoring || len(objectsync.Differences(l, login)) == 0)
+		return l.SID == login.SID &&
+			slices.Equal(l.Hash, login.Hash) &&
+			(l.SID != ag.SIDOfMonitoring || len(objectsync.Differences(l, login)) == 0)
 	})
 	for _, r := range cp.Replicas() {
 		// The kubelet can take a minute to update the configuration file after a scale-down.
-		outside := len(members) > 0 && !slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return strings.EqualFold(c.Server, r.Name) })
+		outside := len(members) > 0 &&
+			!slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool {
+				return strings.EqualFold(c.Server, r.Name)
+			})
 		if r.Name == cp.Identity.Pod || r.Mode == ag.ModeConfigurationOnly || outside {
 			continue
 		}

@@ -94,7 +94,13 @@ func (s *applicationServer) asks(login string, password ag.Password, query strin
 	return asApplication(s.t.Context(), s.m, login, password, query)
 }
 
-func asApplication(ctx context.Context, m *testReplica, login string, password ag.Password, query string) (string, error) {
+func asApplication(
+	ctx context.Context,
+	m *testReplica,
+	login string,
+	password ag.Password,
+	query string,
+) (string, error) {
 	c, err := m.Dial(ctx, login, string(password))
 	if err != nil {
 		return "", err
@@ -119,11 +125,21 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t)
-		for _, name := range []string{"web", `a]b'c;d--[e]`, "straße 😀", strings.Repeat("x", 128), "'; DROP DATABASE [orders]; --"} {
+		for _, name := range []string{
+			"web",
+			`a]b'c;d--[e]`,
+			"straße 😀",
+			strings.Repeat("x", 128),
+			"'; DROP DATABASE [orders]; --",
+		} {
 			database := tsql.Ident(name)
 			s.run("CREATE DATABASE " + database)
 			// The driver of these tests cuts off what has an emoji when it logs in.
-			want := ag.LoginTask{Name: name, Password: ag.Password(printable() + "😀"), Databases: []ag.LoginDatabase{{Name: name, Roles: []string{"db_datareader"}}}}
+			want := ag.LoginTask{
+				Name:      name,
+				Password:  ag.Password(printable() + "😀"),
+				Databases: []ag.LoginDatabase{{Name: name, Roles: []string{"db_datareader"}}},
+			}
 			first := s.done(want)
 			if len(first.SID) != 32 || len(first.Missing)+len(first.Differences) > 0 {
 				t.Errorf("%s: %+v", name, first)
@@ -134,7 +150,11 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 			want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(printable())
 			s.done(want)
 			var got string
-			if err := s.db.QueryRowContext(t.Context(), "USE "+database+"; EXECUTE AS LOGIN = "+tsql.Literal(name)+"; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datareader')); REVERT").Scan(&got); err != nil || got != name+"1" {
+			if err := s.db.QueryRowContext(t.Context(),
+				"USE "+database+"; EXECUTE AS LOGIN = "+tsql.Literal(name)+
+					"; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datareader')); REVERT").Scan(
+				&got,
+			); err != nil || got != name+"1" {
 				t.Errorf("as %s: %q, %v", name, got, err)
 			}
 			if _, err := s.asks(name, want.Password, "USE "+database); err != nil && !strings.Contains(name, "😀") {
@@ -147,8 +167,14 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := startApplicationServer(t, "CREATE LOGIN [chief] WITH PASSWORD = N'Chief;Passw0rd'", "CREATE SERVER ROLE [auditors]", "CREATE DATABASE [orders]")
-		want := ag.LoginTask{Name: "chief", Password: "Other;Passw0rd", Earlier: []ag.Password{"Wrong;Passw0rd"}, Databases: []ag.LoginDatabase{{Name: "orders"}}}
+		s := startApplicationServer(t, "CREATE LOGIN [chief] WITH PASSWORD = N'Chief;Passw0rd'",
+			"CREATE SERVER ROLE [auditors]", "CREATE DATABASE [orders]")
+		want := ag.LoginTask{
+			Name:      "chief",
+			Password:  "Other;Passw0rd",
+			Earlier:   []ag.Password{"Wrong;Passw0rd"},
+			Databases: []ag.LoginDatabase{{Name: "orders"}},
+		}
 		s.waits(want, ag.ReasonPasswordDiffers)
 		want.Asked = true
 		s.waits(want, ag.ReasonPasswordDiffers)
@@ -179,16 +205,28 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
-		want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "Orders", Roles: []string{"db_datareader", "db_datawriter"}}, {Name: "crm"}}}
+		want := ag.LoginTask{
+			Name:     "web",
+			Password: "First;Passw0rd",
+			Apply:    true,
+			Databases: []ag.LoginDatabase{
+				{Name: "Orders", Roles: []string{"db_datareader", "db_datawriter"}},
+				{Name: "crm"},
+			},
+		}
 		r := s.done(want)
 		if !slices.Equal(r.Missing, []string{"crm"}) {
 			t.Errorf("a database that is not there yet: %+v", r)
 		}
 		want.SID = r.SID
 		want.Apply = false
-		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]", "ALTER LOGIN [web] DISABLE")
+		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]",
+			"ALTER LOGIN [web] DISABLE")
 		r = s.done(want)
-		if diff := cmp.Diff([]string{"user web is not in role db_datawriter of database Orders", "user web is also in role db_ddladmin of database Orders"}, r.Differences); diff != "" {
+		if diff := cmp.Diff([]string{
+			"user web is not in role db_datawriter of database Orders",
+			"user web is also in role db_ddladmin of database Orders",
+		}, r.Differences); diff != "" {
 			t.Error(diff)
 		}
 		if _, err := s.asks("web", want.Password, "SELECT N'' AS answer"); err == nil {
@@ -219,21 +257,33 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 func TestLoginTask_UsersOfEachKind(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := startApplicationServer(t, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "CREATE LOGIN [other] WITH PASSWORD = N'First;Passw0rd'",
+		s := startApplicationServer(t, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'",
+			"CREATE LOGIN [other] WITH PASSWORD = N'First;Passw0rd'",
 			"CREATE DATABASE [owned]", "ALTER AUTHORIZATION ON DATABASE::[owned] TO [web]",
 			"CREATE DATABASE [named]", "USE [named]; CREATE USER [shop] FOR LOGIN [web]",
 			"CREATE DATABASE [restored]", "USE [restored]; CREATE USER [web] FOR LOGIN [web]",
 			"CREATE DATABASE [taken]", "USE [taken]; CREATE USER [web] FOR LOGIN [other]",
 			"CREATE DATABASE [strong]", "ALTER DATABASE [strong] SET TRUSTWORTHY ON")
 		writer := []string{"db_datawriter"}
-		want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}}}
+		want := ag.LoginTask{
+			Name:      "web",
+			Password:  "First;Passw0rd",
+			Apply:     true,
+			Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}},
+		}
 		s.done(want)
-		if got, err := s.asks("web", want.Password, "USE [named]; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "shop1" {
+		if got, err := s.asks(
+			"web",
+			want.Password,
+			"USE [named]; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer",
+		); err != nil ||
+			got != "shop1" {
 			t.Errorf("a user of another name: %q, %v", got, err)
 		}
 		want.Databases = []ag.LoginDatabase{{Name: "taken", Roles: writer}, {Name: "strong", Roles: writer}}
 		s.waits(want, ag.ReasonNameTaken)
-		if got, err := s.asks("web", want.Password, "USE [strong]; SELECT USER_NAME() AS answer"); err != nil || got != "web" {
+		if got, err := s.asks("web", want.Password, "USE [strong]; SELECT USER_NAME() AS answer"); err != nil ||
+			got != "web" {
 			t.Errorf("a database beside one with an error: %q, %v", got, err)
 		}
 		want.Databases = []ag.LoginDatabase{{Name: "strong", Roles: []string{"db_owner"}}}
@@ -242,14 +292,17 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 		s.done(want)
 
 		// Another login of that name, as on a server to which the database was restored.
-		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]", "DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
+		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]",
+			"DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 		want.Apply = false
 		want.Databases = []ag.LoginDatabase{{Name: "restored", Roles: writer}}
 		if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
 			t.Fatal("the user is no orphan")
 		}
 		s.done(want)
-		if got, err := s.asks("web", want.Password, "USE [restored]; SELECT CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "1" {
+		if got, err := s.asks("web", want.Password,
+			"USE [restored]; SELECT CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil ||
+			got != "1" {
 			t.Errorf("after a restore: %q, %v", got, err)
 		}
 	})
@@ -309,11 +362,21 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 		wg.Go(func() { g.managers[0].LoginTaskRounds(ctx) })
 		defer wg.Wait()
 		defer cancel()
-		want := ag.LoginTask{Name: "web", Password: ag.Password(printable()), Databases: []ag.LoginDatabase{{Name: "orders"}}}
+		want := ag.LoginTask{
+			Name:      "web",
+			Password:  ag.Password(printable()),
+			Databases: []ag.LoginDatabase{{Name: "orders"}},
+		}
 		var last ag.TaskAnswer
 		ask := func(i int) ag.TaskAnswer {
 			t.Helper()
-			a := g.managers[i].AskLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].Config.UID, Epoch: g.epoch, Login: &want})
+			a := g.managers[i].AskLoginTask(ag.Task{
+				ID:    "1",
+				Kind:  ag.TaskLogin,
+				AGUID: g.managers[i].Config.UID,
+				Epoch: g.epoch,
+				Login: &want,
+			})
 			if a.State != ag.TaskRunning {
 				last = a
 			}
@@ -343,7 +406,10 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 			}
 		}
 		g.run(0, "DROP LOGIN [web]")
-		g.until("the drop is known", func() bool { a := ask(0); return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson })
+		g.until("the drop is known", func() bool {
+			a := ask(0)
+			return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson
+		})
 		if reason, _ := ag.PersonNeeded(last.Error.Message); reason != ag.ReasonDropped {
 			t.Errorf("a dropped login: %v", last.Error)
 		}

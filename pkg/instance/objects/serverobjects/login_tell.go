@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The list
-// contains password hashes and must not be logged.
+// ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The
+// list contains password hashes and must not be logged.
 func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
 	if r.Fresh {
 		cp.askRound(ctx, freshReading)
@@ -69,8 +69,8 @@ func (cp *Copier) Compared() bool {
 	return l.revision != ""
 }
 
-// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A non-empty problem argument
-// replaces the error of the last round.
+// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A non-empty
+// problem argument replaces the error of the last round.
 func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	notices := cp.LoginRecord().Told(now.Wall)
 	cp.logins.mu.Lock()

@@ -28,9 +28,12 @@ type loginDatabase struct {
 	granted  ag.LoginGrant
 }
 
-// databases looks up the declared databases and those in granted, and merges names that the server resolves to the same database. The result
-// missing lists the declared databases that do not exist.
-func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant) (all []*loginDatabase, missing []string, err error) {
+// databases looks up the declared databases and those in granted, and merges names that the server resolves to the same
+// database. The result missing lists the declared databases that do not exist.
+func (a applicationLogin) databases(
+	ctx context.Context,
+	granted []ag.LoginGrant,
+) (all []*loginDatabase, missing []string, err error) {
 	find := func(name string) (*loginDatabase, error) {
 		row, err := mssql.FirstRow(a.query(ctx, tsql.OpenDatabase(name)))
 		if err != nil || row == nil {
@@ -43,7 +46,12 @@ func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant
 		if i := slices.IndexFunc(all, func(d *loginDatabase) bool { return d.name == name }); i >= 0 {
 			return all[i], nil
 		}
-		d := &loginDatabase{name: name, online: row.Bool(tsql.DatabaseOnline), trusted: row.Bool(tsql.DatabaseTrusted), granted: ag.LoginGrant{Database: name}}
+		d := &loginDatabase{
+			name:    name,
+			online:  row.Bool(tsql.DatabaseOnline),
+			trusted: row.Bool(tsql.DatabaseTrusted),
+			granted: ag.LoginGrant{Database: name},
+		}
 		all = append(all, d)
 		return d, nil
 	}
@@ -114,7 +122,8 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 		return unread
 	}
 	if f.Taken && d.declared != nil {
-		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login", d.name, l.Name)
+		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login",
+			d.name, l.Name)
 	}
 	var change objectsync.UserChange
 	if d.declared != nil {
@@ -127,7 +136,8 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	}
 	var err error
 	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
-		d.granted.User, d.granted.Roles = d.granted.User || change.Create, objectsync.JoinRoles(d.granted.Roles, change.Roles)
+		d.granted.User, d.granted.Roles = d.granted.User || change.Create,
+			objectsync.JoinRoles(d.granted.Roles, change.Roles)
 		if err = a.grants(l.SID).intend(d.granted); err == nil {
 			err = a.changeUser(ctx, d, steps...)
 		}
@@ -143,13 +153,21 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	d.granted = objectsync.StillGranted(d.granted, f)
 	tellUser(d, l.Name, f, r)
 	if err == nil && change.Refused != "" {
-		return ag.NeedPerson(ag.ReasonRoleRefused, "with role %s in database %s login %s could take over the whole server, because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
-			"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF", change.Refused, d.name, l.Name, tsql.Ident(d.name))
+		return ag.NeedPerson(ag.ReasonRoleRefused,
+			"with role %s in database %s login %s could take over the whole server, "+
+				"because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
+				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
+			change.Refused, d.name, l.Name, tsql.Ident(d.name))
 	}
 	return err
 }
 
-func userSteps(login string, f objectsync.FoundUser, change objectsync.UserChange, revoked []string) (steps []tsql.UserStep) {
+func userSteps(
+	login string,
+	f objectsync.FoundUser,
+	change objectsync.UserChange,
+	revoked []string,
+) (steps []tsql.UserStep) {
 	user := f.User
 	switch {
 	case change.Create:
@@ -179,15 +197,18 @@ func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.Logi
 	case d.declared != nil:
 		r.Differences = append(r.Differences, objectsync.ApplicationUser(*d.declared, false, login, f).Differences...)
 	case len(has.Roles) > 0:
-		r.Differences = append(r.Differences, "user "+f.User+" is still in role "+strings.Join(has.Roles, ", ")+" of database "+d.name+", which is no longer declared")
+		r.Differences = append(r.Differences,
+			"user "+f.User+" is still in role "+strings.Join(has.Roles, ", ")+" of database "+d.name+
+				", which is no longer declared")
 	default:
-		r.Differences = append(r.Differences, "user "+f.User+" is still in database "+d.name+", which is no longer declared")
+		r.Differences = append(r.Differences,
+			"user "+f.User+" is still in database "+d.name+", which is no longer declared")
 	}
 	r.Rights.Databases = append(r.Rights.Databases, has)
 }
 
-// dropUsers drops the users of a dropped login, so that a later login with the same name does not inherit their rights. It returns a message
-// for each user that remains.
+// dropUsers drops the users of a dropped login, so that a later login with the same name does not inherit their rights.
+// It returns a message for each user that remains.
 func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err error) {
 	all, _, err := a.databases(ctx, a.grants(a.task.SID).all())
 	if err != nil {
@@ -205,7 +226,8 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 		if f.User == "" {
 			continue
 		}
-		if err := a.changeUser(ctx, d, userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
+		if err := a.changeUser(ctx, d,
+			userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
 			return nil, err
 		}
 		why, err := a.dropUser(ctx, d, f.User)
@@ -219,7 +241,8 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 	return left, nil
 }
 
-// dropUser drops a database user. If SQL Server refuses, for example because the user owns a schema, it returns the reason and no error.
+// dropUser drops a database user. If SQL Server refuses, for example because the user owns a schema, it
+// returns the reason and no error.
 func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user string) (why string, err error) {
 	err = a.confined(ctx, d, tsql.DropUser(user))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
@@ -247,7 +270,8 @@ func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps 
 	return confined.Exec(ctx, a.cp.DialInside, d.name, tsql.ChangeUser(steps...))
 }
 
-// spellRoles replaces the declared role names with the database's spelling, because its collation may treat several spellings as equal.
+// spellRoles replaces the declared role names with the database's spelling, because its collation may
+// treat several spellings as equal.
 func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) error {
 	if d.declared == nil || len(d.declared.Roles) == 0 {
 		return nil
@@ -269,7 +293,11 @@ func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) erro
 	return nil
 }
 
-func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.Login) (f objectsync.FoundUser, err error) {
+func (a applicationLogin) findUser(
+	ctx context.Context,
+	d *loginDatabase,
+	l ag.Login,
+) (f objectsync.FoundUser, err error) {
 	sid, err := hex.DecodeString(l.SID)
 	if err != nil {
 		return f, err
@@ -285,7 +313,8 @@ func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.L
 	for _, row := range results[0].All() {
 		switch {
 		case !row.Bool(tsql.UserMapped):
-			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its roles are not detected here.
+			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its
+			// roles are not detected here.
 			f.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), l.Name)
 			f.Taken = !f.Orphan
 		case row.Bool(tsql.UserOwner):
@@ -296,7 +325,10 @@ func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.L
 	}
 	f.Taken = f.Taken && f.User == "" && !f.Owner
 	for _, row := range results[1].All() {
-		f.Members = append(f.Members, objectsync.RoleMember{Role: row.Text(tsql.RoleColumn), Member: row.Text(tsql.RoleMember)})
+		f.Members = append(f.Members, objectsync.RoleMember{
+			Role:   row.Text(tsql.RoleColumn),
+			Member: row.Text(tsql.RoleMember),
+		})
 	}
 	return f, nil
 }

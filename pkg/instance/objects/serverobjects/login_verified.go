@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// verifiedPasswords remembers which password was last found to belong to each login's hash. A hash of SQL Server 2025 takes
-// 100,000 rounds, and the operator checks every declared login again and again.
+// verifiedPasswords remembers which password was last found to belong to each login's hash. A hash of SQL Server 2025
+// takes 100,000 rounds, and the operator checks every declared login again and again.
 type verifiedPasswords struct {
 	mu sync.Mutex
 	// key keeps the digests from being of use outside this process.

@@ -20,7 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// watchLogins reads the logins and jobs on the primary and publishes them if they changed. It returns the pause before the next round.
+// watchLogins reads the logins and jobs on the primary and publishes them if they changed. It returns the
+// pause before the next round.
 func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -29,15 +30,19 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	began := cp.Clock.Now()
 	a := cp.leaseState()
 	w := objectsync.Watched{
-		Before: cp.logins.before, FirstSinceStart: cp.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
-		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
+		Before:          cp.logins.before,
+		FirstSinceStart: cp.logins.before == nil,
+		Epoch:           a.GrantedEpoch,
+		At:              began.Wall,
+		Proven:          a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
 	}
 	list := cp.logins.told
 	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
 	if err != nil {
 		return watchInterval, err
 	}
-	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh)) // a job error does not stop the logins from being published
+	// a job error does not stop the logins from being published
+	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh))
 	if changed || !reflect.DeepEqual(list, cp.logins.told) {
 		cp.publish(list)
 		cp.logins.told = list
@@ -52,9 +57,15 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	return max(watchInterval, restOfReading*cp.logins.took), problem
 }
 
-// readChanged reads the logins into list if they may have changed, and at least every comparedAgain. It recovers logins that the primary
-// lacks from the other replicas. The result problem says why that recovery is incomplete.
-func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) (changed bool, problem, err error) {
+// readChanged reads the logins into list if they may have changed, and at least every comparedAgain. It recovers logins
+// that the primary lacks from the other replicas. The result problem says why that recovery is incomplete.
+func (cp *Copier) readChanged(
+	ctx context.Context,
+	c mssql.Conn,
+	w objectsync.Watched,
+	list *objectsync.List,
+	fresh bool,
+) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 	digest, err := digestOfLogins(ctx, c)
@@ -67,7 +78,12 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Wa
 	if len(record.Unsent) > 0 && cp.confirmed(now) {
 		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
-	if !fresh && !w.FirstSinceStart && record.Complete && digest == cp.logins.digest && list.Epoch == w.Epoch && now-cp.logins.readAt < comparedAgain {
+	if !fresh &&
+		!w.FirstSinceStart &&
+		record.Complete &&
+		digest == cp.logins.digest &&
+		list.Epoch == w.Epoch &&
+		now-cp.logins.readAt < comparedAgain {
 		return false, nil, cp.remember(record)
 	}
 	own, err := readLogins(ctx, c)
@@ -78,9 +94,11 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Wa
 	w.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
 	record, held := record.Watch(w)
-	record.Begun = begun // Report mode does not begin the record, so logins that differ are kept when copying is turned on
+	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
+	record.Begun = begun
 	if len(held) > 0 {
-		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
+		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, "+
+			"or this primary may be none any more", "logins", held)
 	}
 	if !record.Complete {
 		record, own, problem = cp.recoverLogins(ctx, c, record, own)
@@ -102,7 +120,8 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Wa
 	return true, problem, nil
 }
 
-// confirmed reports whether every replica that requested the list recently has applied the current revision. It is false if none did.
+// confirmed reports whether every replica that requested the list recently has applied the current
+// revision. It is false if none did.
 func (cp *Copier) confirmed(now time.Duration) bool {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
@@ -127,16 +146,22 @@ func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r objectsync.Reco
 			continue
 		}
 		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
-			cp.Log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
+			cp.Log.Warn("Login could not get its default database back",
+				"login", l.Name, "database", l.Database, "err", err.Error())
 			continue
 		}
 		own.Logins[i] = l
 	}
 }
 
-// recoverLogins recreates the logins that this primary lacks from the lists of the other replicas. It returns an error if a replica does not
-// respond and no other replica has a complete list.
-func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r objectsync.Record, own objectsync.Server) (objectsync.Record, objectsync.Server, error) {
+// recoverLogins recreates the logins that this primary lacks from the lists of the other replicas. It returns an error
+// if a replica does not respond and no other replica has a complete list.
+func (cp *Copier) recoverLogins(
+	ctx context.Context,
+	c mssql.Conn,
+	r objectsync.Record,
+	own objectsync.Server,
+) (objectsync.Record, objectsync.Server, error) {
 	others, silent := cp.askOthers(ctx, r.Epoch)
 	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
 	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
@@ -148,12 +173,14 @@ func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r objectsync.
 		own = again
 	}
 	if len(silent) > 0 && !complete {
-		return r, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s", strings.Join(silent, ", "))
+		return r, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
+			strings.Join(silent, ", "))
 	}
 	return r.Recovered(own.Logins), own, nil
 }
 
-// bringBack recreates the lost logins and logs any failure. It creates all of them before it grants their rights on each other.
+// bringBack recreates the lost logins and logs any failure. It creates all of them before it grants their
+// rights on each other.
 func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
 	coming := own.Coming(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
@@ -169,7 +196,8 @@ func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 	for _, l := range lost {
 		first := own.Fit(l, coming)
 		whole := own.Fit(l, nil)
-		if len(objectsync.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
+		if len(objectsync.Differences(first, whole)) == 0 ||
+			!failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
 			cp.Log.Info("Login was brought back", "login", l.Name)
 		}
 	}

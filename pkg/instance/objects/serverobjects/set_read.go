@@ -16,7 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ReadSet reads what the server has outside its databases, without sa and the operator's own logins. Equal servers give equal values:
+// ReadSet reads what the server has outside its databases, without sa and the operator's own logins.
+// Equal servers give equal values:
 // the certificates have only a name and a thumbprint until [ExportCertificates] is called.
 func ReadSet(ctx context.Context, c mssql.Conn) (set serverset.Set, secrets serverset.Secrets, err error) {
 	server, err := readLogins(ctx, c)
@@ -72,8 +73,11 @@ func ReadDatabases(ctx context.Context, c mssql.Conn) ([]serverset.Database, err
 	var all []serverset.Database
 	for _, row := range rows {
 		all = append(all, serverset.Database{
-			Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily), Owner: hexOf(row.Bytes(tsql.DatabaseOwner)),
-			Grouped: row.Bool(tsql.DatabaseGrouped), Trusted: row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
+			Name:    row.Text(tsql.DatabaseName),
+			Family:  row.Text(tsql.DatabaseFamily),
+			Owner:   hexOf(row.Bytes(tsql.DatabaseOwner)),
+			Grouped: row.Bool(tsql.DatabaseGrouped),
+			Trusted: row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
 		})
 	}
 	return all, err
@@ -85,14 +89,22 @@ func readCertificates(ctx context.Context, c mssql.Conn) ([]serverset.Certificat
 	var all []serverset.Certificate
 	for _, row := range rows {
 		if name := row.Text(tsql.CertificateName); objectsync.Copied(name) {
-			all = append(all, serverset.Certificate{Name: name, Thumbprint: hexOf(row.Bytes(tsql.CertificateThumbprint))})
+			all = append(all, serverset.Certificate{
+				Name:       name,
+				Thumbprint: hexOf(row.Bytes(tsql.CertificateThumbprint)),
+			})
 		}
 	}
 	return all, err
 }
 
-// ExportCertificates returns the certificates with their keys. It leaves out those that it cannot read, and names them in the error.
-func ExportCertificates(ctx context.Context, c mssql.Conn, certificates []serverset.Certificate) (exported []serverset.Certificate, err error) {
+// ExportCertificates returns the certificates with their keys. It leaves out those that it cannot read,
+// and names them in the error.
+func ExportCertificates(
+	ctx context.Context,
+	c mssql.Conn,
+	certificates []serverset.Certificate,
+) (exported []serverset.Certificate, err error) {
 	var missing []string
 	for _, x := range certificates {
 		password, err := local.RandomPassword()
@@ -102,7 +114,8 @@ func ExportCertificates(ctx context.Context, c mssql.Conn, certificates []server
 		x.Password = ag.Password(password)
 		rows, err := firstRows(ctx, c, "certificate "+x.Name, tsql.ExportKeyedCertificate(x.Name, x.Password).Text())
 		if err == nil && len(rows) == 1 {
-			x.Public, x.Private = hexOf(rows[0].Bytes(tsql.ExportedColumn)), hexOf(rows[0].Bytes(tsql.CertificatePrivateKey))
+			x.Public, x.Private = hexOf(rows[0].Bytes(tsql.ExportedColumn)),
+				hexOf(rows[0].Bytes(tsql.CertificatePrivateKey))
 		}
 		if x.Private == "" {
 			missing = append(missing, x.Name)
@@ -111,7 +124,10 @@ func ExportCertificates(ctx context.Context, c mssql.Conn, certificates []server
 		exported = append(exported, x)
 	}
 	if len(missing) > 0 {
-		err = fmt.Errorf("SQL Server does not export the private key of certificate %s; save it with BACKUP CERTIFICATE", objectsync.Some(missing))
+		err = fmt.Errorf(
+			"SQL Server does not export the private key of certificate %s; save it with BACKUP CERTIFICATE",
+			objectsync.Some(missing),
+		)
 	}
 	return exported, err
 }

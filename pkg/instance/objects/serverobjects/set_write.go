@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// SetWriter gives a new server the objects of a set. Each method can be repeated, and drops nothing. It returns an error only if the
-// session fails: what SQL Server refuses is added to Refused.
+// SetWriter gives a new server the objects of a set. Each method can be repeated, and drops nothing. It returns an
+// error only if the session fails: what SQL Server refuses is added to Refused.
 type SetWriter struct {
 	Conn mssql.Conn
 	// Dial opens another session like Conn, for Logins.
@@ -53,7 +53,8 @@ func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 	if !set.ContainedAuthentication {
 		return nil
 	}
-	return w.check("the setting contained database authentication", w.Conn.Exec(ctx, tsql.EnableContainedAuthentication()))
+	return w.check("the setting contained database authentication",
+		w.Conn.Exec(ctx, tsql.EnableContainedAuthentication()))
 }
 
 // msgCertificateExists is the error for a certificate whose name or thumbprint is taken.
@@ -87,10 +88,13 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 		}
 		err := execSecret(ctx, w.Conn, tsql.ImportKeyedCertificate(x.Name, public, private, x.Password))
 		if mssql.AsError(err).Has(msgCertificateExists) {
-			err = execSecret(ctx, w.Conn, tsql.ImportKeyedCertificate(spareName(x.Thumbprint), public, private, x.Password))
+			err = execSecret(ctx, w.Conn,
+				tsql.ImportKeyedCertificate(spareName(x.Thumbprint), public, private, x.Password))
 		}
 		if mssql.AsError(err).Has(msgCertificateExists) {
-			w.refuse("certificate "+x.Name, "master has it already, but without a private key under the master key. Add that key with ALTER CERTIFICATE, or drop that certificate")
+			w.refuse("certificate "+x.Name,
+				"master has it already, but without a private key under the master key. "+
+					"Add that key with ALTER CERTIFICATE, or drop that certificate")
 		} else if err := w.check("certificate "+x.Name, err); err != nil {
 			return err
 		}
@@ -98,9 +102,9 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 	return nil
 }
 
-// Logins creates the logins and server roles, and then gives them their rights, which can name each other. A login without a hash gets
-// a password that is not known. One whose default database does not exist yet gets master. The login for monitoring tools is left
-// out: it exists only where the spec declares it, and so protects its Secret.
+// Logins creates the logins and server roles, and then gives them their rights, which can name each other. A login
+// without a hash gets a password that is not known. One whose default database does not exist yet gets master. The
+// login for monitoring tools is left out: it exists only where the spec declares it, and so protects its Secret.
 func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[string]string) error {
 	all = slices.DeleteFunc(slices.Clone(all), func(l ag.Login) bool {
 		return l.SID == ag.SIDOfSA || l.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(l.Name)
@@ -134,7 +138,8 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 		if !exists || len(objectsync.Differences(has, l)) == 0 {
 			continue
 		}
-		if err := w.check("a right or a setting of login "+l.Name, alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
+		if err := w.check("a right or a setting of login "+l.Name,
+			alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
 			return err
 		}
 	}
@@ -144,14 +149,16 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 // counterpart finds a login by its SID, and a role by its name.
 func counterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
 	for _, h := range here {
-		if h.Kind == l.Kind && ((l.Kind == ag.LoginRole && h.Name == l.Name) || (l.Kind != ag.LoginRole && h.SID == l.SID)) {
+		if h.Kind == l.Kind &&
+			((l.Kind == ag.LoginRole && h.Name == l.Name) || (l.Kind != ag.LoginRole && h.SID == l.SID)) {
 			return h, true
 		}
 	}
 	return ag.Login{}, false
 }
 
-// noPassword is the version and the salt of the hash of a login that was restored without its password. The digest is random.
+// noPassword is the version and the salt of the hash of a login that was restored without its password.
+// The digest is random.
 const noPassword = "\x02\x00none"
 
 // lacksPassword reports whether a login was restored without its password, and has not been given one since.
@@ -214,7 +221,9 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 		if i := slices.IndexFunc(seen.jobs, func(s ag.Job) bool { return s.Name == j.Name }); i >= 0 {
 			change.Old = &seen.jobs[i]
 		}
-		if !slices.ContainsFunc(here.Logins, func(l ag.Login) bool { return l.SID == j.Owner && l.Kind != ag.LoginRole }) {
+		if !slices.ContainsFunc(here.Logins, func(l ag.Login) bool {
+			return l.SID == j.Owner && l.Kind != ag.LoginRole
+		}) {
 			w.refuse("job "+j.Name, "its owner "+j.OwnerName+" is not a login here")
 		} else if err := w.check("job "+j.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
 			return err

@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// freshReading is how long a request from another instance manager waits for a new read of the primary's objects. After that, the
-	// request gets the last published list.
+	// freshReading is how long a request from another instance manager waits for a new read of the primary's objects.
+	// After that, the request gets the last published list.
 	freshReading = 1500 * time.Millisecond
 	// bringTimeout bounds a comparison that a switchover waits for.
 	bringTimeout = 10 * time.Second
 )
 
-// awaitRound waits until the next round is due or requested. The caller must close the returned channel, if there is one,
-// after that round.
+// awaitRound waits until the next round is due or requested. The caller must close the returned channel, if there is
+// one, after that round.
 func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
 	if wait <= watchInterval { // a longer pause limits the load on the server, and must not end early
 		wait = cp.Until(wait)
@@ -61,7 +61,8 @@ type syncRequest struct {
 	answer ag.TaskAnswer
 }
 
-// SyncNow starts a comparison with the primary in the background. A repeated call with the same id returns its progress or result.
+// SyncNow starts a comparison with the primary in the background. A repeated call with the same id
+// returns its progress or result.
 func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	if cp.lists == nil {
 		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
@@ -97,7 +98,8 @@ func (cp *Copier) syncResult(done bool) ag.TaskAnswer {
 		case o.Problem != "":
 			text = o.Problem
 		case o.Count > 0:
-			text = fmt.Sprintf("%d logins differ, such as %s, which %s", o.Count, o.Differences[0].Login, o.Differences[0].What)
+			text = fmt.Sprintf("%d logins differ, such as %s, which %s",
+				o.Count, o.Differences[0].Login, o.Differences[0].What)
 		case o.JobCount > 0:
 			text = fmt.Sprintf("%d jobs differ, such as: %s", o.JobCount, o.Jobs[0])
 		default:

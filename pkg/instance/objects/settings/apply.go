@@ -76,8 +76,13 @@ func (s *pass) plan(ctx context.Context, spec map[string]int32) (plan, error) {
 	s.options = map[string]option{}
 	for _, row := range results[0].All() {
 		o := option{
-			name: strings.TrimSpace(row.Text(tsql.OptionName)), value: row.Int(tsql.OptionValue), inUse: row.Int(tsql.OptionInUse),
-			min: row.Int(tsql.OptionMinimum), max: row.Int(tsql.OptionMaximum), dynamic: row.Bool(tsql.OptionDynamic), advanced: row.Bool(tsql.OptionAdvanced),
+			name:     strings.TrimSpace(row.Text(tsql.OptionName)),
+			value:    row.Int(tsql.OptionValue),
+			inUse:    row.Int(tsql.OptionInUse),
+			min:      row.Int(tsql.OptionMinimum),
+			max:      row.Int(tsql.OptionMaximum),
+			dynamic:  row.Bool(tsql.OptionDynamic),
+			advanced: row.Bool(tsql.OptionAdvanced),
 		}
 		s.options[config.OptionKey(o.name)] = o
 	}
@@ -88,7 +93,8 @@ func (s *pass) plan(ctx context.Context, spec map[string]int32) (plan, error) {
 
 // applyAll makes the changes one by one, so that a value that the server refuses keeps no other from being used.
 func (s *pass) applyAll(ctx context.Context, changes []change) error {
-	if slices.ContainsFunc(changes, func(c change) bool { return s.options[c.key].advanced }) && s.options[showAdvanced].inUse == 0 {
+	if slices.ContainsFunc(changes, func(c change) bool { return s.options[c.key].advanced }) &&
+		s.options[showAdvanced].inUse == 0 {
 		s.record.Shows = true
 		if err := s.save(s.record); err != nil {
 			return err
@@ -139,8 +145,9 @@ func (s *pass) apply(ctx context.Context, c change) error {
 	return nil
 }
 
-// install sets an option, and returns the server's message if it refuses the value. Then the option has the value earlier again: a
-// refused value that stays stored makes every later RECONFIGURE fail, and is used unchecked from the next start.
+// install sets an option, and returns the server's message if it refuses the value. Then the option has
+// the value earlier again: a refused value that stays stored makes every later RECONFIGURE fail, and is
+// used unchecked from the next start.
 func (s *pass) install(ctx context.Context, name string, value, earlier int64) (refusal string, _ error) {
 	if err := s.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
 		return refusalIn(err)

@@ -20,10 +20,12 @@ import (
 )
 
 const (
-	// roundEvery is the pause between two readings of the configuration file, and compareEvery that between two of the server.
+	// roundEvery is the pause between two readings of the configuration file, and compareEvery that
+	// between two of the server.
 	roundEvery   = 2 * time.Second
 	compareEvery = 15 * time.Second
-	// retryEvery is the pause before a value that the server has refused is tried again. Each attempt writes to its error log.
+	// retryEvery is the pause before a value that the server has refused is tried again. Each attempt
+	// writes to its error log.
 	retryEvery = time.Hour
 	// recordName is the file of the record, in the instance manager's directory.
 	recordName = "settings.json"

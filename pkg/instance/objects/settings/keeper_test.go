@@ -29,7 +29,8 @@ type rig struct {
 	*Keeper
 	t    *testing.T
 	node *simserver.Node
-	// sent counts the keeper's batches that change something. Its session breaks after the one with the number breaksAfter.
+	// sent counts the keeper's batches that change something. Its session breaks after the one with the
+	// number breaksAfter.
 	sent, breaksAfter int
 }
 
@@ -110,7 +111,9 @@ func (r *rig) want(settings map[string]int32, findings string, values ...string)
 	r.follow(settings)
 	var got []string
 	for _, s := range r.Status().Ignored {
-		got = append(got, strings.TrimSpace(fmt.Sprintf("%s: %s %d %s", s.Name, s.Cause, s.Value, s.Detail[max(strings.Index(s.Detail, "(Msg"), 0):])))
+		got = append(got, strings.TrimSpace(
+			fmt.Sprintf("%s: %s %d %s", s.Name, s.Cause, s.Value, s.Detail[max(strings.Index(s.Detail, "(Msg"), 0):]),
+		))
 	}
 	if text := strings.Join(got, "; "); text != findings {
 		r.t.Errorf("findings:\n%s\nwant:\n%s", text, findings)
@@ -133,12 +136,21 @@ func (r *rig) want(settings map[string]int32, findings string, values ...string)
 func TestKeeper_SetsWhatItCanAndTellsTheRest(t *testing.T) {
 	r := newRig(t)
 	spec := map[string]int32{
-		"MAX Degree of Parallelism": 4, clr: 1, "fill factor": 80, "recovery interval": 61, "xp_cmdshell": 1, cost: 40000,
-		"checksum_default": 1, "max server memory": 200, "max worker threads": 0,
+		"MAX Degree of Parallelism": 4,
+		clr:                         1,
+		"fill factor":               80,
+		"recovery interval":         61,
+		"xp_cmdshell":               1,
+		cost:                        40000,
+		"checksum_default":          1,
+		"max server memory":         200,
+		"max worker threads":        0,
 	}
-	const rest = "checksum_default: Unknown 0 backup checksum default; " + cost + ": OutOfRange 5; %s" + interval + ": Refused 0 (Msg 5807); xp_cmdshell: Refused 0 (Msg 15392)"
+	const rest = "checksum_default: Unknown 0 backup checksum default; " + cost + ": OutOfRange 5; %s" + interval +
+		": Refused 0 (Msg 5807); xp_cmdshell: Refused 0 (Msg 15392)"
 	before := fmt.Sprintf(rest, fill+": NeedsRestart 0; ")
-	r.want(spec, before, dop, "4 4", clr, "1 1", fill, "80 0", interval, "0 0", showAdvanced, "0 0", "max server memory (MB)", "2147483647 2147483647")
+	r.want(spec, before, dop, "4 4", clr, "1 1", fill, "80 0", interval, "0 0", showAdvanced, "0 0",
+		"max server memory (MB)", "2147483647 2147483647")
 	sent := r.sent
 	if r.want(spec, before); r.sent != sent || r.Status().Digest != config.OptionsDigest(spec) {
 		t.Errorf("%d statements at rest, and the digest %q", r.sent-sent, r.Status().Digest)

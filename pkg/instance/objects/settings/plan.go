@@ -52,7 +52,8 @@ type plan struct {
 	entries map[string]entry
 }
 
-// newPlan compares the spec with the options of a server. An option that the spec names with an unusable value stays as it is.
+// newPlan compares the spec with the options of a server. An option that the spec names with an unusable
+// value stays as it is.
 func newPlan(spec map[string]int32, options map[string]option, entries map[string]entry) plan {
 	p := plan{entries: map[string]entry{}}
 	for key, e := range entries {
@@ -65,7 +66,11 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 		if o, known := options[key]; known {
 			p.keep(key, usable[key], o)
 		} else {
-			p.ignored = append(p.ignored, ag.IgnoredSetting{Name: key, Cause: ag.SettingUnknown, Detail: similar(key, options)})
+			p.ignored = append(p.ignored, ag.IgnoredSetting{
+				Name:   key,
+				Cause:  ag.SettingUnknown,
+				Detail: similar(key, options),
+			})
 		}
 	}
 	named := map[string]bool{}
@@ -97,7 +102,13 @@ func (e entry) settled(o option) entry {
 func (p *plan) keep(key string, want int64, o option) {
 	e, recorded := p.entries[key]
 	ignore := func(cause ag.SettingCause, value int64) {
-		p.ignored = append(p.ignored, ag.IgnoredSetting{Name: o.name, Cause: cause, Value: value, Min: o.min, Max: o.max})
+		p.ignored = append(p.ignored, ag.IgnoredSetting{
+			Name:  o.name,
+			Cause: cause,
+			Value: value,
+			Min:   o.min,
+			Max:   o.max,
+		})
 	}
 	switch {
 	case want != 0 && (want < o.min || want > o.max): // 0 can mean "automatic" below the minimum; the server decides
@@ -117,7 +128,8 @@ func (p *plan) keep(key string, want int64, o option) {
 	}
 }
 
-// remove plans for an option that the spec named before. It returns to its earlier value, unless a person has changed it.
+// remove plans for an option that the spec named before. It returns to its earlier value, unless a person
+// has changed it.
 func (p *plan) remove(key string, o option) {
 	e := p.entries[key]
 	if e.Trying != nil || (o.value == e.Set && o.value != e.Before) {
@@ -131,14 +143,18 @@ func (p *plan) remove(key string, o option) {
 	delete(p.entries, key)
 }
 
-// foreign returns the names of the options whose pending values a person has stored. RECONFIGURE would install them too.
+// foreign returns the names of the options whose pending values a person has stored. RECONFIGURE would
+// install them too.
 func (p *plan) foreign(options map[string]option) []string {
 	var names []string
 	for key, o := range options {
 		// These show another value in use without being pending, and the last one harms nothing.
-		usual := (key == "min server memory" && o.value < o.inUse && o.inUse <= 16) || (key == "max server memory" && o.value == 0) ||
-			key == "filestream access level" || key == showAdvanced
-		ours := p.entries[key].Trying != nil || slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == o.value })
+		usual := (key == "min server memory" && o.value < o.inUse && o.inUse <= 16) ||
+			(key == "max server memory" && o.value == 0) ||
+			key == "filestream access level" ||
+			key == showAdvanced
+		ours := p.entries[key].Trying != nil ||
+			slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == o.value })
 		if o.pending() && !usual && !ours {
 			names = append(names, o.name)
 		}

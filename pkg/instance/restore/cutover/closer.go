@@ -80,7 +80,9 @@ func (c *Closer) Rounds(ctx context.Context) {
 func (c *Closer) keep(ctx context.Context, id string) {
 	w := watch{Closer: c, session: c.NewSysadminSession(), state: backup.Closing{ID: id}, working: &sync.WaitGroup{}}
 	defer w.session.Close()
-	for closure := c.closure.Load(); ctx.Err() == nil && closure != nil && closure.ID == id; closure = c.closure.Load() {
+	for closure := c.closure.Load(); ctx.Err() == nil &&
+		closure != nil &&
+		closure.ID == id; closure = c.closure.Load() {
 		w.step(ctx, closure.Stage)
 		c.report.Store(new(w.state))
 		local.Sleep(ctx, sweepEvery)

@@ -1,5 +1,6 @@
-// Package cutover keeps a server closed for a cutover: it ends the sessions of clients, takes the last backups once none is left,
-// and names those backups in the archive, where the standby finds them (docs/adr/0057-a-standby-and-its-cutover.md).
+// Package cutover keeps a server closed for a cutover: it ends the sessions of clients, takes the last backups once
+// none is left, and names those backups in the archive, where the standby finds them
+// (docs/adr/0057-a-standby-and-its-cutover.md).
 //
 // It changes nothing on the server, so removing the annotation undoes all of it.
 package cutover

@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// quietFor is how long no client may have been seen before the last backups begin. Nodes need a moment to stop routing.
+	// quietFor is how long no client may have been seen before the last backups begin. Nodes need a
+	// moment to stop routing.
 	quietFor = time.Second
 	// afterFailure is the pause before backups that have failed are tried again.
 	afterFailure = 5 * time.Second
@@ -49,7 +50,8 @@ func (w *watch) step(ctx context.Context, stage v1alpha1.ClosureStage) {
 	finished := !w.state.Finished.IsZero()
 	if client != "" && w.published {
 		w.state.Late = client + " had a session at " + humanize.RFC3339(w.Clock.Now().Wall)
-		w.LogOnce("session on a closed server", fmt.Errorf("%s has connected after the last backups, and may have committed", client))
+		w.LogOnce("session on a closed server",
+			fmt.Errorf("%s has connected after the last backups, and may have committed", client))
 	}
 	switch {
 	case w.Config.Group != "" && w.View.Snapshot().LastRole != ag.RolePrimary:
@@ -145,7 +147,8 @@ func (w *watch) sweep(ctx context.Context) (client string, err error) {
 	for _, row := range rows {
 		client = fmt.Sprintf("login %q from host %q", row.Text(tsql.SessionLogin), row.Text(tsql.SessionHost))
 		// A session that has just ended gives a message.
-		if err := c.Exec(ctx, tsql.EndSession(row.Int(tsql.SessionID))); err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
+		if err := c.Exec(ctx, tsql.EndSession(row.Int(tsql.SessionID))); err != nil &&
+			mssql.AsError(err).Kind != ag.ErrMsg {
 			return client, err
 		}
 	}

@@ -44,7 +44,11 @@ var _ restore.Foreign = (*backups)(nil)
 func (b *backups) refresh(ctx context.Context) error {
 	return b.server.WithSysadmin(ctx, func(c mssql.Conn) error {
 		s := b.desk.read()
-		q := foreign.Search{Wanted: b.task.Source.Database, NewName: b.task.Name, All: s.readAll || b.task.Source.Store == nil}
+		q := foreign.Search{
+			Wanted:  b.task.Source.Database,
+			NewName: b.task.Name,
+			All:     s.readAll || b.task.Source.Store == nil,
+		}
 		q.TrustNames = s.trustNames
 
 		// A cutover with data loss has no last backup that would show a missing one, so it must read all newer files.
@@ -86,7 +90,11 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 	var obstacles []backup.Obstacle
 	err := b.refresh(ctx)
 	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.tried {
-		return archive.Plan{}, restore.Refusal{{Reason: backup.ObstacleStore, Message: "cannot read the source: " + failure.Message, Remedy: failure.Remedy}}
+		return archive.Plan{}, restore.Refusal{{
+			Reason:  backup.ObstacleStore,
+			Message: "cannot read the source: " + failure.Message,
+			Remedy:  failure.Remedy,
+		}}
 	} else if err == nil {
 		plan, obstacles, err = b.assess(ctx)
 	}
@@ -112,7 +120,8 @@ func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 		}
 	}
 	p, err := b.server.PlanOf(ctx, "", plan, pending)
-	if err != nil || !slices.ContainsFunc(p.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleSpace }) {
+	if err != nil ||
+		!slices.ContainsFunc(p.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleSpace }) {
 		return err
 	}
 	// The checks count on the room of the largest backup.
@@ -135,7 +144,9 @@ func (b *backups) planAgain(ctx context.Context) (archive.Plan, error) {
 			return archive.Plan{Restore: plan}, b.makeRoom(ctx, plan)
 		}
 	}
-	return archive.Plan{}, &archive.PlanError{Unreachable: &chain.Unreachable{Database: b.at.Last.Database, Reason: chain.NoFullBackup}}
+	return archive.Plan{}, &archive.PlanError{
+		Unreachable: &chain.Unreachable{Database: b.at.Last.Database, Reason: chain.NoFullBackup},
+	}
 }
 
 // assess plans from the library, and makes the checks that are special to the files of another server.
@@ -165,8 +176,11 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 		return plan, nil, fmt.Errorf("cannot read the features of the server: %w", err)
 	}
 	features, notes := d.Features(plan.Steps, foreign.Target{
-		Replica: b.server.Identity.Pod, Grouped: b.server.Config.Group != "", Follow: b.task.Import.Follow,
-		FullText: rows[0].Bool(tsql.HasFullText), ContainedAuthentication: rows[0].Bool(tsql.AllowsContained),
+		Replica:                 b.server.Identity.Pod,
+		Grouped:                 b.server.Config.Group != "",
+		Follow:                  b.task.Import.Follow,
+		FullText:                rows[0].Bool(tsql.HasFullText),
+		ContainedAuthentication: rows[0].Bool(tsql.AllowsContained),
 	})
 	b.desk.change(func(s *state) { s.notes = notes })
 	return plan, append(obstacles, features...), nil
@@ -174,7 +188,12 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 
 // show reports a database that has, or is about to get, a last set.
 func (b *backups) show(d *foreign.Database, last chain.Set) {
-	report := backup.ImportReport{Database: d.SourceName(), LeftOut: d.LeftOut(), Last: b.desk.read().report.Last, Server: b.desk.read().report.Server}
+	report := backup.ImportReport{
+		Database: d.SourceName(),
+		LeftOut:  d.LeftOut(),
+		Last:     b.desk.read().report.Last,
+		Server:   b.desk.read().report.Server,
+	}
 	if x := d.Backup(last.ID); x != nil {
 		report.Last = x.Named()
 		report.Server = x.Source
@@ -234,12 +253,19 @@ func (b *backups) FileName(file chain.File) string {
 
 // Tidy implements [restore.Foreign].
 func (b *backups) Tidy() {
-	b.server.LogOnce("downloads of an import", errors.Join(b.library.keepOnly(nil), b.library.disk.Remove(b.library.folder)))
+	b.server.LogOnce("downloads of an import",
+		errors.Join(b.library.keepOnly(nil), b.library.disk.Remove(b.library.folder)))
 }
 
-// Vet implements [restore.Foreign]. A set that continues the database is verified first, because half of it would leave the
-// database unusable.
-func (b *backups) Vet(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error {
+// Vet implements [restore.Foreign]. A set that continues the database is verified first, because half of it would leave
+// the database unusable.
+func (b *backups) Vet(
+	ctx context.Context,
+	c mssql.Conn,
+	set *chain.Set,
+	devices []string,
+	statement func() error,
+) error {
 	b.tried = true
 	var err error
 	if set.Kind != chain.Full {
@@ -302,7 +328,10 @@ func (b *backups) ends(s restore.Standing) bool {
 	var ends bool
 	b.desk.change(func(now *state) {
 		// Only a look that began after the request has seen all backups that the person knew of.
-		asked := cutover != nil && now.cutover != nil && *now.cutover == *cutover && strings.HasPrefix(s.Round, round(cutover))
+		asked := cutover != nil &&
+			now.cutover != nil &&
+			*now.cutover == *cutover &&
+			strings.HasPrefix(s.Round, round(cutover))
 		if b.task.Import.Follow {
 			ends = asked && (waits == "" || (cutover.AllowDataLoss && (!behind || s.Problem != "")))
 		} else {
@@ -317,7 +346,8 @@ func (b *backups) ends(s restore.Standing) bool {
 	return ends
 }
 
-// Hopeless implements [restore.Foreign]. An import without follow fails if a backup that the checks counted on cannot be restored.
+// Hopeless implements [restore.Foreign]. An import without follow fails if a backup that the checks
+// counted on cannot be restored.
 func (b *backups) Hopeless(s restore.Standing) error {
 	if b.task.Import.Follow || !s.Usable || s.Problem != "" {
 		return nil

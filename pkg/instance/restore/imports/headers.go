@@ -21,7 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// headerTimeout bounds the statements about a file. To list all sets, SQL Server reads through a compressed one, and shows no progress.
+// headerTimeout bounds the statements about a file. To list all sets, SQL Server reads through a
+// compressed one, and shows no progress.
 func headerTimeout(bytes int64) time.Duration {
 	const slowest = 5 << 20 // bytes a second
 	return time.Hour + time.Duration(bytes/slowest)*time.Second
@@ -33,7 +34,8 @@ var (
 	// mediaErrors say that a file is cut short or damaged, and chainErrors that its set does not continue the database.
 	mediaErrors = []int32{3183, 3189, 3203, 3241, 3242, 3243, 3254, 3256, 3266, 3287}
 	chainErrors = []int32{3136, 4305, 4326, 4330}
-	// serverErrors are not about a file: the session was ended, the server stops, the spool cannot be opened, or memory is short.
+	// serverErrors are not about a file: the session was ended, the server stops, the spool cannot be
+	// opened, or memory is short.
 	serverErrors = []int32{596, 701, 3201, 6005}
 )
 
@@ -79,7 +81,8 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 	for i, row := range rows {
 		h, finished := header(row)
 		if !finished {
-			f.Problem = "has a backup without a readable header: it is cut short, still being written, of a newer SQL Server, or protected by a password"
+			f.Problem = "has a backup without a readable header: it is cut short, still being written, " +
+				"of a newer SQL Server, or protected by a password"
 			f.Doubtful = true
 			continue
 		}
@@ -107,13 +110,14 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 	default:
 		f.Headers = nil
 		f.Doubtful = true
-		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server", number(err))
+		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server",
+			number(err))
 	}
 	return nil
 }
 
-// verifyShort lets SQL Server decide about the sets that state more bytes than a whole file has. Without a set's certificate it
-// cannot, and the certificate is then the obstacle.
+// verifyShort lets SQL Server decide about the sets that state more bytes than a whole file has. Without a set's
+// certificate it cannot, and the certificate is then the obstacle.
 func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string) error {
 	for i := range f.Headers {
 		if h := &f.Headers[i]; !h.Inexact && f.Short(h.Position) {
@@ -130,9 +134,12 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 // header reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
 func header(row mssql.Row) (h foreign.Header, finished bool) {
 	finished = setrow.Describe(&h.Set, row)
-	h.Position, h.Start, h.Finish = int(row.Int("Position")), row.Time("BackupStartDate").UTC(), row.Time("BackupFinishDate").UTC()
-	h.Name, h.Source, h.Stored = row.Text("BackupName"), row.Text("ServerName"), setrow.Number(row, "CompressedBackupSize")
-	h.Offline, h.Contained, h.Encryptor = row.Bool("IsForceOffline"), row.Bool("Containment"), thumbprint(row.Bytes("EncryptorThumbprint"))
+	h.Position, h.Start, h.Finish = int(row.Int("Position")), row.Time("BackupStartDate").UTC(),
+		row.Time("BackupFinishDate").UTC()
+	h.Name, h.Source, h.Stored = row.Text("BackupName"), row.Text("ServerName"),
+		setrow.Number(row, "CompressedBackupSize")
+	h.Offline, h.Contained, h.Encryptor = row.Bool("IsForceOffline"), row.Bool("Containment"),
+		thumbprint(row.Bytes("EncryptorThumbprint"))
 	h.ReadOnly, h.Inexact = row.Bool("IsReadOnly"), row.Bool("Compressed") || row.Bool("IsSnapshot")
 	h.Binding = setrow.GUID(row, "BindingID")
 	return h, finished
@@ -165,7 +172,8 @@ func readLogCertificate(ctx context.Context, c mssql.Conn, h *foreign.Header, pa
 	return nil
 }
 
-// readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is only its thumbprint.
+// readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is
+// only its thumbprint.
 func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
 	rows, err := query(ctx, c, tsql.BackupFiles([]string{path}, h.Position))
 	if mssql.AsError(err).Has(msgNoCertificate) {

@@ -23,7 +23,10 @@ func (c columns) answers(statement string) mssqltest.Rule {
 	for _, name := range names {
 		values = append(values, c[name])
 	}
-	return mssqltest.Rule{Contains: statement, Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table(names, values)}}}
+	return mssqltest.Rule{
+		Contains: statement,
+		Answer:   mssqltest.Answer{Results: []mssql.Result{mssqltest.Table(names, values)}},
+	}
 }
 
 // readAs reads a file for which SQL Server returns a label and one header.

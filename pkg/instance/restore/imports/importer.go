@@ -96,8 +96,10 @@ func (m *Importer) newBackups(t ag.RestoreTask) *backups {
 	t.Source.Credentials = nil
 	b := &backups{server: m.restorer, task: t}
 	b.library = library{
-		site: m.site, disk: m.site.Disk, folder: m.restorer.HeadersFolder(t.Identity),
-		say: func(activity string) { b.desk.change(func(s *state) { s.activity = activity }) },
+		site:   m.site,
+		disk:   m.site.Disk,
+		folder: m.restorer.HeadersFolder(t.Identity),
+		say:    func(activity string) { b.desk.change(func(s *state) { s.activity = activity }) },
 
 		showStall: func(stall *backup.Stall) { b.desk.change(func(s *state) { s.stall = stall }) },
 		now:       func() time.Time { return m.restorer.Clock.Now().Wall },
@@ -152,10 +154,14 @@ func (m *Importer) open(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool
 	if reflect.DeepEqual(e.source, t.Source) {
 		return ag.TaskAnswer{}, false
 	}
-	remote, err := m.site.Connect(*t.Source.Store, *cmp.Or(t.Source.Credentials, &backup.Credentials{For: *t.Source.Store}))
+	remote, err := m.site.Connect(*t.Source.Store,
+		*cmp.Or(t.Source.Credentials, &backup.Credentials{For: *t.Source.Store}))
 	if err != nil {
 		o := backup.Obstacle{Reason: backup.ObstacleStore, Message: "cannot read the source: " + err.Error()}
-		return ag.TaskAnswer{State: ag.TaskRefused, Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{o}}}, true
+		return ag.TaskAnswer{
+			State:   ag.TaskRefused,
+			Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{o}},
+		}, true
 	}
 	e.source = t.Source
 	e.desk.change(func(s *state) { s.origin = folder{Remote: remote, site: m.site, path: t.Import.Path} })
@@ -166,7 +172,11 @@ func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, wait
 	u, err := uploads.OwnedBy(m.site.Disk, t.Import.Owner)
 	if err != nil {
 		stall := &backup.Stall{Message: "cannot read the upload: " + err.Error()}
-		return ag.TaskAnswer{State: ag.TaskRunning, Step: stall.Message, Restore: &backup.RestoreReport{Stall: stall}}, true
+		return ag.TaskAnswer{
+			State:   ag.TaskRunning,
+			Step:    stall.Message,
+			Restore: &backup.RestoreReport{Stall: stall},
+		}, true
 	}
 	u = cmp.Or(u, &uploads.Upload{})
 	if (len(u.Files) == 0 || !u.Complete()) && !m.restorer.Begun(t.Identity) {
@@ -188,7 +198,8 @@ func round(c *ag.ImportCutover) string {
 	return fmt.Sprintf("%q %t/", c.BackupName, c.AllowDataLoss)
 }
 
-// follow hands the task to the restorer. While a cutover waits, each task causes a look, because the source is closed by then.
+// follow hands the task to the restorer. While a cutover waits, each task causes a look, because the
+// source is closed by then.
 func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	e.desk.change(func(s *state) {
 		s.cutover = t.Import.Cutover
@@ -197,9 +208,13 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	})
 	certificates := fmt.Sprint(t.Import.Certificates)
 	a, standing := m.restorer.Follow(restore.Follow{
-		Identity: t.Identity, Name: t.Name, Source: cmp.Or(t.Source.Database, t.Name), Backups: e.backups,
-		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates),
-		Ends:  e.ends, EnableBroker: t.Import.EnableBroker,
+		Identity:     t.Identity,
+		Name:         t.Name,
+		Source:       cmp.Or(t.Source.Database, t.Name),
+		Backups:      e.backups,
+		Round:        fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates),
+		Ends:         e.ends,
+		EnableBroker: t.Import.EnableBroker,
 	})
 	s := e.desk.read()
 	report := *cmp.Or(a.Restore, &backup.RestoreReport{})
@@ -230,12 +245,18 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	return a
 }
 
-// Plan says what the import of an upload would do, and changes nothing. It needs only the start of each file. name is that of the new
-// database, and database that in the files; both can be empty. While files are arriving, their further sets are not known.
+// Plan says what the import of an upload would do, and changes nothing. It needs only the start of each
+// file. name is that of the new database, and database that in the files; both can be empty. While files
+// are arriving, their further sets are not known.
 // If SQL Server cannot read the start of a backup, the plan has no database, and only the name is checked.
 // The certificates of importFrom are not installed yet, so a caller passes over the obstacles of those that it has.
 func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database string) (backup.RestorePlan, error) {
-	b := m.newBackups(ag.RestoreTask{Identity: u.ID, Name: name, Source: backup.Source{Database: database}, Import: &ag.ImportTask{}})
+	b := m.newBackups(ag.RestoreTask{
+		Identity: u.ID,
+		Name:     name,
+		Source:   backup.Source{Database: database},
+		Import:   &ag.ImportTask{},
+	})
 	b.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
 	defer b.Tidy()
 	if err := b.refresh(ctx); err != nil {

@@ -27,19 +27,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// library remembers the headers of an origin's files. It reads those that a [foreign.Search] asks for, and again when they have
-// changed. One goroutine uses it at a time, except for the method kept.
+// library remembers the headers of an origin's files. It reads those that a [foreign.Search] asks for, and again when
+// they have changed. One goroutine uses it at a time, except for the method kept.
 type library struct {
 	site *spool.Site
 	disk spool.Disk
-	// folder is the library's own in the spool. It has the downloads that may be restored, until the look at the origin ends.
+	// folder is the library's own in the spool. It has the downloads that may be restored, until the look
+	// at the origin ends.
 	folder string
 	say    func(activity string)
 	// showStall reports that a file cannot be read for long, or with nil that this has ended.
 	showStall func(*backup.Stall)
 	now       func() time.Time
 	files     []foreign.File
-	// index has the place of each key in files, and again the keys that must be read again, although they have not changed.
+	// index has the place of each key in files, and again the keys that must be read again, although they
+	// have not changed.
 	index map[string]int
 	again map[string]bool
 	// note counts the files that were not read.
@@ -110,7 +112,9 @@ func (l *library) readPatiently(ctx context.Context, c mssql.Conn, o origin, f *
 
 // passing reports whether a failure of the store can end without a change of the source or its credentials.
 func passing(err error) bool {
-	return slices.Contains([]store.Reason{store.ReasonUnavailable, store.ReasonUnreachable, store.ReasonTimeout, store.ReasonDNS}, store.ReasonOf(err))
+	return slices.Contains([]store.Reason{
+		store.ReasonUnavailable, store.ReasonUnreachable, store.ReasonTimeout, store.ReasonDNS,
+	}, store.ReasonOf(err))
 }
 
 // merge takes a listing, with what is known of the files that have not changed.
@@ -119,7 +123,11 @@ func (l *library) merge(listed []foreign.File, opens []string) {
 	for i := range listed {
 		f := &listed[i]
 		index[f.Key] = i
-		if old := l.file(f.Key); old != nil && !l.again[f.Key] && old.Bytes == f.Bytes && old.Modified.Equal(f.Modified) && !unlocked(old, opens) {
+		if old := l.file(f.Key); old != nil &&
+			!l.again[f.Key] &&
+			old.Bytes == f.Bytes &&
+			old.Modified.Equal(f.Modified) &&
+			!unlocked(old, opens) {
 			*f = *old
 		} else {
 			f.Hint = foreign.HintOf(f.Name)
@@ -193,10 +201,15 @@ func certificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
 
 // unlocked reports whether the headers or the list of a set's files could not be read, and can be now.
 func unlocked(v *foreign.File, opens []string) bool {
-	return (v.Locked != "" && slices.Contains(opens, v.Locked)) || slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
-		has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
-		return h.Kind != chain.Log && h.DatabaseBytes == 0 && h.TDE+h.Encryptor != "" && has(h.TDE) && has(h.Encryptor)
-	})
+	return (v.Locked != "" && slices.Contains(opens, v.Locked)) ||
+		slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
+			has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
+			return h.Kind != chain.Log &&
+				h.DatabaseBytes == 0 &&
+				h.TDE+h.Encryptor != "" &&
+				has(h.TDE) &&
+				has(h.Encryptor)
+		})
 }
 
 // read fills a file. After an error it stays unread.
@@ -208,7 +221,8 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	file, err := o.open(ctx, v, path)
 	var lacks noRoom
 	_, full := errors.AsType[noRoom](err)
-	for again := full && l.keepOnly(map[string]bool{f.Key: true}) == nil; again; again = l.site.AwaitGrowth(ctx, lacks, l.say) {
+	for again := full &&
+		l.keepOnly(map[string]bool{f.Key: true}) == nil; again; again = l.site.AwaitGrowth(ctx, lacks, l.say) {
 		file, err = o.open(ctx, v, path)
 		lacks, full = errors.AsType[noRoom](err)
 	}
@@ -240,7 +254,8 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	return nil
 }
 
-// refuse marks a set in the files that it was read from. Another copy of it, or a new version of the file, can still be used.
+// refuse marks a set in the files that it was read from. Another copy of it, or a new version of the
+// file, can still be used.
 func (l *library) refuse(set *chain.Set, why string) {
 	for _, f := range set.Files {
 		if v := l.file(f.Key); v != nil {

@@ -70,7 +70,10 @@ func (o folder) open(ctx context.Context, f foreign.File, path string) (opened, 
 	volumes, err := o.site.Volumes()
 	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missing > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.For(v1alpha1.VolumeBackup)
-		return opened{}, noRoom{o.site.NoSpace(kind, space.SizeFor(missing), fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes)))}
+		return opened{}, noRoom{
+			o.site.NoSpace(kind, space.SizeFor(missing),
+				fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes))),
+		}
 	}
 	if err := o.fetch(ctx, chain.File{Key: f.Key, Bytes: f.Bytes}, path, nil); err != nil {
 		return opened{}, err

@@ -48,7 +48,13 @@ func summary(steps []chain.Step) string {
 	for _, s := range steps {
 		n[s.Set.Kind]++
 	}
-	return fmt.Sprintf("%s%s%d L, to %s", strings.Repeat("F + ", n[chain.Full]), strings.Repeat("D + ", n[chain.Differential]), n[chain.Log], steps[len(steps)-1].Set.LastLSN)
+	return fmt.Sprintf(
+		"%s%s%d L, to %s",
+		strings.Repeat("F + ", n[chain.Full]),
+		strings.Repeat("D + ", n[chain.Differential]),
+		n[chain.Log],
+		steps[len(steps)-1].Set.LastLSN,
+	)
 }
 
 // imported says what an import of files would restore, or why it is refused.
@@ -96,12 +102,14 @@ func (r recorded) checkHistories() {
 	} {
 		r.expect(c[0], imported(r.history(c[0]), ""), c[1])
 	}
-	r.expect("DbNameCaseChange.xml, by name", imported(r.history("DbNameCaseChange.xml"), "RestoreTimeClean"), "F + 6 L, to 34000000026100001")
+	r.expect("DbNameCaseChange.xml, by name", imported(r.history("DbNameCaseChange.xml"), "RestoreTimeClean"),
+		"F + 6 L, to 34000000026100001")
 
 	files := r.history("DiffRestore.json")
 	r.expect("DiffRestore.json without the D", imported(r.without(files, "Differential"), ""), "F + 8 L")
 	a := r.database(files).Archive()
-	r.expect("DiffRestore.json, continued from the F", summary(chain.Next(a, chain.Position{Last: a.Sets[0]}, nil).Steps), "8 L")
+	r.expect("DiffRestore.json, continued from the F",
+		summary(chain.Next(a, chain.Position{Last: a.Sets[0]}, nil).Steps), "8 L")
 
 	d := r.database(r.history("DiffIssues.json"))
 	plan, err := chain.Plan(d.Archive(), d.Name, time.Date(2017, 7, 18, 9, 0, 0, 0, time.UTC), nil)
@@ -115,13 +123,15 @@ func (r recorded) checkHeaders() {
 	copied := r.headers("restoretimeclean2016/")
 	r.expect("RestoreTimeClean", imported(original, ""), ofOriginal)
 	r.expect("restoretimeclean2016", imported(copied, ""), ofCopy)
-	r.expect("restoretimeclean2016 without *2_2.trn", imported(r.without(copied, "2_2.trn"), ""), "refused: a log backup is missing")
+	r.expect("restoretimeclean2016 without *2_2.trn", imported(r.without(copied, "2_2.trn"), ""),
+		"refused: a log backup is missing")
 	r.expect("restoretimeclean2016 without *Clean_2.trn", imported(r.without(copied, "Clean_2.trn"), ""), ofCopy)
 	cut := append(r.without(copied, "2_3.trn"), foreign.File{Name: "last.trn", Problem: "is cut short", Doubtful: true})
 	for i := range cut {
 		cut[i].Modified = time.Unix(int64(len(cut)-i), 0)
 	}
-	r.expect("restoretimeclean2016, its last log unreadable and copied first", imported(cut, ""), "refused: last.trn is cut short")
+	r.expect("restoretimeclean2016, its last log unreadable and copied first",
+		imported(cut, ""), "refused: last.trn is cut short")
 	both := slices.Concat(original, copied)
 	r.expect("both folders", imported(both, ""), "refused: the files have 2 histories of RestoreTimeClean")
 	r.expect("both folders, the original chosen", imported(both, "RestoreTimeClean@E4B9B1B7"), ofOriginal)
@@ -131,14 +141,17 @@ func (r recorded) checkHeaders() {
 	r.expect("RestoreTimeStripe", imported(striped, ""), "F + 3 L, to 20000000024300001")
 	refused := 0
 	for _, f := range striped {
-		if strings.Contains(imported(r.without(striped, f.Name), ""), "only 1 of them can be read; add the other files") {
+		if strings.Contains(imported(r.without(striped, f.Name), ""),
+			"only 1 of them can be read; add the other files") {
 			refused++
 		}
 	}
-	r.expect("RestoreTimeStripe without each stripe", fmt.Sprintf("%d of %d refused", refused, len(striped)), "8 of 8 refused")
+	r.expect("RestoreTimeStripe without each stripe",
+		fmt.Sprintf("%d of %d refused", refused, len(striped)), "8 of 8 refused")
 
 	d := r.database(r.headers("OlaMsFilter/"))
-	r.expect("OlaMsFilter, an empty log", fmt.Sprintf("%d usable, %d cut short", len(d.Archive().Sets), len(d.LeftOut())), "1 usable, 0 cut short")
+	r.expect("OlaMsFilter, an empty log",
+		fmt.Sprintf("%d usable, %d cut short", len(d.Archive().Sets), len(d.LeftOut())), "1 usable, 0 cut short")
 }
 
 func (r recorded) checkBackupFile() {
@@ -162,5 +175,6 @@ func (r recorded) checkBackupFile() {
 			missed++
 		}
 	}
-	r.expect("pubs.bak, cut at each 4 KiB of its set", fmt.Sprintf("%d of %d cuts missed", missed, end/4096), "0 of 890 ")
+	r.expect("pubs.bak, cut at each 4 KiB of its set",
+		fmt.Sprintf("%d of %d cuts missed", missed, end/4096), "0 of 890 ")
 }

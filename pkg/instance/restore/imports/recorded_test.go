@@ -85,7 +85,8 @@ func (rec *record) UnmarshalXML(d *xml.Decoder, start xml.StartElement) error {
 	return err
 }
 
-// row gives each column of RESTORE HEADERONLY its type: decimals are bytes of text, and GUIDs are in the order of the wire.
+// row gives each column of RESTORE HEADERONLY its type: decimals are bytes of text, and GUIDs are in the
+// order of the wire.
 func (r recorded) row(rec record) columns {
 	row := columns{}
 	add := func(names string, convert func(string) (any, error)) {
@@ -99,18 +100,21 @@ func (r recorded) row(rec record) columns {
 	}
 	add("DatabaseName ServerName", func(s string) (any, error) { return s, nil })
 	add("FirstLSN LastLSN CheckpointLSN ForkPointLSN BackupSize", func(s string) (any, error) { return []byte(s), nil })
-	add("Position BackupType SoftwareVersionMajor CompressedBackupSize", func(s string) (any, error) { return strconv.ParseInt(s, 10, 64) })
-	add("IsCopyOnly", func(s string) (any, error) { return strconv.ParseBool(s) })
-	add("BackupSetGUID FamilyGUID BindingID RecoveryForkID FirstRecoveryForkID DifferentialBaseGUID", func(s string) (any, error) {
-		b, err := hex.DecodeString(strings.ReplaceAll(s, "-", ""))
-		if err != nil || len(b) != 16 {
-			return nil, fmt.Errorf("%q is not a GUID", s)
-		}
-		slices.Reverse(b[:4])
-		slices.Reverse(b[4:6])
-		slices.Reverse(b[6:8])
-		return b, nil
+	add("Position BackupType SoftwareVersionMajor CompressedBackupSize", func(s string) (any, error) {
+		return strconv.ParseInt(s, 10, 64)
 	})
+	add("IsCopyOnly", func(s string) (any, error) { return strconv.ParseBool(s) })
+	add("BackupSetGUID FamilyGUID BindingID RecoveryForkID FirstRecoveryForkID DifferentialBaseGUID",
+		func(s string) (any, error) {
+			b, err := hex.DecodeString(strings.ReplaceAll(s, "-", ""))
+			if err != nil || len(b) != 16 {
+				return nil, fmt.Errorf("%q is not a GUID", s)
+			}
+			slices.Reverse(b[:4])
+			slices.Reverse(b[4:6])
+			slices.Reverse(b[6:8])
+			return b, nil
+		})
 	add("BackupStartDate BackupFinishDate", func(s string) (any, error) {
 		var ms int64
 		if _, err := fmt.Sscanf(s, "/Date(%d)/", &ms); err == nil {
@@ -121,8 +125,8 @@ func (r recorded) row(rec record) columns {
 	return row
 }
 
-// history reads one of dbatools. A constant stands for the family and for forks that were not recorded, and a differential gets
-// the full backup whose checkpoint it names.
+// history reads one of dbatools. A constant stands for the family and for forks that were not recorded, and a
+// differential gets the full backup whose checkpoint it names.
 func (r recorded) history(name string) (files []foreign.File) {
 	var all struct{ Obj []record }
 	if b := r.content("dbatools/" + name); strings.HasSuffix(name, ".xml") {
@@ -139,10 +143,20 @@ func (r recorded) history(name string) (files []foreign.File) {
 	}
 	for i, rec := range all.Obj {
 		for column, value := range map[string]string{
-			"databasename": rec["database"], "servername": rec["sqlinstance"], "backupsetguid": rec["backupsetid"],
-			"backupstartdate": rec["start"], "backupfinishdate": rec["end"], "familyguid": constant, "differentialbaseguid": fulls[rec["databasebackuplsn"]],
-			"recoveryforkid": cmp.Or(rec["lastrecoveryforkguid"], constant), "firstrecoveryforkid": cmp.Or(rec["lastrecoveryforkguid"], constant),
-			"backuptype": map[string]string{"Database": "1", "Transaction Log": "2", "Database Differential": "5"}[rec["type"]],
+			"databasename":         rec["database"],
+			"servername":           rec["sqlinstance"],
+			"backupsetguid":        rec["backupsetid"],
+			"backupstartdate":      rec["start"],
+			"backupfinishdate":     rec["end"],
+			"familyguid":           constant,
+			"differentialbaseguid": fulls[rec["databasebackuplsn"]],
+			"recoveryforkid":       cmp.Or(rec["lastrecoveryforkguid"], constant),
+			"firstrecoveryforkid":  cmp.Or(rec["lastrecoveryforkguid"], constant),
+			"backuptype": map[string]string{
+				"Database":              "1",
+				"Transaction Log":       "2",
+				"Database Differential": "5",
+			}[rec["type"]],
 		} {
 			rec[column] = cmp.Or(rec[column], value)
 		}
@@ -151,7 +165,8 @@ func (r recorded) history(name string) (files []foreign.File) {
 	return files
 }
 
-// headers reads the files of headers.json whose paths have a part. That stands for the server's name, which was not recorded.
+// headers reads the files of headers.json whose paths have a part. That stands for the server's name,
+// which was not recorded.
 func (r recorded) headers(part string) (files []foreign.File) {
 	var all []struct {
 		File                                     string
@@ -162,7 +177,10 @@ func (r recorded) headers(part string) (files []foreign.File) {
 	for _, f := range all {
 		if rec := f.Sets[0]; strings.Contains(f.File, part) {
 			rec["servername"], rec["compressedbackupsize"] = part, rec["backupsize"]
-			files = append(files, readAs(r.T, f.File, f.Bytes, columns{"FamilyCount": f.FamilyCount, "FamilySequenceNumber": f.FamilySequenceNumber}, r.row(rec)))
+			files = append(files, readAs(r.T, f.File, f.Bytes, columns{
+				"FamilyCount":          f.FamilyCount,
+				"FamilySequenceNumber": f.FamilySequenceNumber,
+			}, r.row(rec)))
 		}
 	}
 	if len(files) == 0 {

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// patience is how long a step may keep failing before a replacement that has changed nothing is aborted, or one that lacks only
-// its last backup ends without it.
+// patience is how long a step may keep failing before a replacement that has changed nothing is aborted, or one that
+// lacks only its last backup ends without it.
 const patience = 5 * time.Minute
 
 // job is one replacement in this run of the instance manager.
@@ -62,7 +62,8 @@ func (j *job) run(ctx context.Context) {
 			return
 		}
 	}
-	j.Log.Info("Replacement of a database has ended", "database", t.Source.Database, "failure", j.note.Failure, "canceled", j.note.Canceled, "moved", j.note.Moved)
+	j.Log.Info("Replacement of a database has ended",
+		"database", t.Source.Database, "failure", j.note.Failure, "canceled", j.note.Canceled, "moved", j.note.Moved)
 }
 
 // errNotAsked ends a job that has begun nothing, and for which no task arrives.
@@ -100,7 +101,12 @@ func (j *job) round(ctx context.Context) error {
 		return j.save(func(n *volume.ReplaceNote) { n.Keeps = true })
 	}
 	s, why := next(f)
-	if err = j.do(ctx, s, why, f); err != nil && !errors.Is(err, errPending) && (s == stepPrepare || s == stepSwap) && j.impatient() && f.untouched() && j.note.SwapUntil.Equal(f.note.SwapUntil) {
+	if err = j.do(ctx, s, why, f); err != nil &&
+		!errors.Is(err, errPending) &&
+		(s == stepPrepare || s == stepSwap) &&
+		j.impatient() &&
+		f.untouched() &&
+		j.note.SwapUntil.Equal(f.note.SwapUntil) {
 		return j.abort(f, err.Error())
 	}
 	return err
@@ -132,7 +138,11 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 	if f.office != leads || from == originUnknown {
 		return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
-	n := volume.ReplaceNote{Identity: t.Identity, Task: t, Restore: fmt.Sprintf("%s/%d", t.Identity, j.now().UnixNano())}
+	n := volume.ReplaceNote{
+		Identity: t.Identity,
+		Task:     t,
+		Restore:  fmt.Sprintf("%s/%d", t.Identity, j.now().UnixNano()),
+	}
 	n.Task.Allowed = ""
 	n.Task.Cancel = false
 	if earlier, noted := j.noteOf(t.Identity); noted {
@@ -143,16 +153,21 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 		n.Old = f.live.guid
 		n.Broker = f.live.broker
 	case originSwapped:
-		n.Report.Notes = []string{"the primary changed during the swap, so " + j.Identity.Pod + " has restored the database again"}
+		n.Report.Notes = []string{
+			"the primary changed during the swap, so " + j.Identity.Pod + " has restored the database again",
+		}
 	case originJoined:
 		n.New = f.live.guid
 		n.Opened = true
 	case originMayBeOpen:
-		n.Ended, n.Failure = j.now(), fmt.Sprintf("the primary changed while the restored database %[1]s was joining the group, and %[2]s has no copy of it. "+
-			"The former primary may have it, with new commits, so it is not restored again. If that replica has it, switch over to it, make the database "+
+		n.Ended, n.Failure = j.now(), fmt.Sprintf("the primary changed while the restored database %[1]s was joining "+
+			"the group, and %[2]s has no copy of it. "+
+			"The former primary may have it, with new commits, so it is not restored again. If that replica has it, "+
+			"switch over to it, make the database "+
 			"READ_WRITE and add it to the group; otherwise, %[3]s", name, j.Identity.Pod, j.wayBack(t, f))
 	case originOther, originUnknown:
-		n.Ended, n.Failure = j.now(), fmt.Sprintf("%s does not have the database %s that the request names, or it is not online, so nothing was changed there", j.Identity.Pod, name)
+		n.Ended, n.Failure = j.now(), fmt.Sprintf("%s does not have the database %s that the request names, "+
+			"or it is not online, so nothing was changed there", j.Identity.Pod, name)
 	}
 	return j.save(func(note *volume.ReplaceNote) { *note = n })
 }
@@ -198,7 +213,14 @@ func (j *job) name() string { return j.note.Task.Source.Database }
 
 func (j *job) statements() tsql.Replacement {
 	t := j.note.Task
-	s := tsql.Replacement{Name: j.name(), Staged: t.StagedName(), Kept: t.KeptName(), Old: j.note.Old, New: j.note.New, Broker: j.note.Broker}
+	s := tsql.Replacement{
+		Name:   j.name(),
+		Staged: t.StagedName(),
+		Kept:   t.KeptName(),
+		Old:    j.note.Old,
+		New:    j.note.New,
+		Broker: j.note.Broker,
+	}
 	if t.Live.InGroup {
 		s.Group = j.Config.Group
 	}

@@ -16,13 +16,15 @@ import (
 )
 
 const (
-	// allowedFor is how long a task allows its stage. An operator that has stopped asking may have canceled it elsewhere.
+	// allowedFor is how long a task allows its stage. An operator that has stopped asking may have
+	// canceled it elsewhere.
 	allowedFor = 30 * time.Second
 	// abandonAfter is how long a replacement waits for its task before it counts as canceled.
 	abandonAfter = 24 * time.Hour
 	// reviewEvery is the pause between two looks at the replaced databases.
 	reviewEvery = 30 * time.Second
-	// rememberFor is how long the note of a replacement that has ended is kept. Later, the GUID still prevents a repetition.
+	// rememberFor is how long the note of a replacement that has ended is kept. Later, the GUID still
+	// prevents a repetition.
 	rememberFor = 30 * 24 * time.Hour
 )
 
@@ -34,7 +36,8 @@ type Deps struct {
 	Restore func(ag.RestoreTask) ag.TaskAnswer
 	// BackUp returns when the store has a new backup. With forGroup it continues the history of the group's databases.
 	BackUp func(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error)
-	// Retire has the secondaries drop their copies of a database that has left the group, and returns the record's entry for it.
+	// Retire has the secondaries drop their copies of a database that has left the group, and returns the
+	// record's entry for it.
 	Retire func(name, family string) (ag.RecordedDatabase, error)
 	// Holding returns the responding replicas that have a database under a name. known is false if none responds.
 	Holding func(ctx context.Context, name string) (replicas []string, known bool)
@@ -76,13 +79,19 @@ func (r *Replacer) Ask(t ag.ReplaceTask) ag.TaskAnswer {
 
 // add needs the lock.
 func (r *Replacer) add(t ag.ReplaceTask) *job {
-	j := &job{Replacer: r, task: t, askedAt: r.Clock.Now().Mono, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "checking the database"}}
+	j := &job{
+		Replacer: r,
+		task:     t,
+		askedAt:  r.Clock.Now().Mono,
+		answer:   ag.TaskAnswer{State: ag.TaskRunning, Step: "checking the database"},
+	}
 	r.jobs[t.Identity] = j
 	r.wake.Signal()
 	return j
 }
 
-// Rounds runs the replacements until ctx ends, also those that an earlier run has begun. It sends nothing to a server without notes.
+// Rounds runs the replacements until ctx ends, also those that an earlier run has begun. It sends nothing
+// to a server without notes.
 func (r *Replacer) Rounds(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -119,7 +128,8 @@ func (r *Replacer) work(ctx context.Context, identity string, j *job) {
 	delete(r.jobs, identity)
 }
 
-// review releases a replaced database that a person has dropped, renamed or opened for writes. From then on it is like any other.
+// review releases a replaced database that a person has dropped, renamed or opened for writes. From then
+// on it is like any other.
 func (r *Replacer) review(ctx context.Context) error {
 	for _, n := range r.Objects.Get().Replacements {
 		if n.Ended.IsZero() || !n.Keeps {
@@ -168,7 +178,11 @@ func (r *Replacer) store(n volume.ReplaceNote) error {
 
 // result is the answer about a replacement that has ended.
 func result(n volume.ReplaceNote) ag.TaskAnswer {
-	a := ag.TaskAnswer{State: ag.TaskDone, Restore: &n.Report, Replace: &ag.ReplaceReport{Kept: n.Keeps, Canceled: n.Canceled}}
+	a := ag.TaskAnswer{
+		State:   ag.TaskDone,
+		Restore: &n.Report,
+		Replace: &ag.ReplaceReport{Kept: n.Keeps, Canceled: n.Canceled},
+	}
 	if n.Failure != "" {
 		a.State = ag.TaskFailed
 		a.Error = &ag.Error{Kind: ag.ErrConflict, Message: n.Failure}

@@ -32,7 +32,9 @@ const (
 const modelSimple = 3
 
 func (r *Replacer) exec(ctx context.Context, batch string) error {
-	return r.WithSysadminFor(ctx, changeTimeout, func(ctx context.Context, c mssql.Conn) error { return mssql.ExecGuarded(ctx, c, batch) })
+	return r.WithSysadminFor(ctx, changeTimeout, func(ctx context.Context, c mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, c, batch)
+	})
 }
 
 // expiry returns until when a batch that is decided on now may begin, by the server's clock.
@@ -51,19 +53,25 @@ func (r *Replacer) read(ctx context.Context, names ...string) ([]database, error
 	for _, row := range rows {
 		if i := slices.Index(names, row.Text(tsql.IdentityAsked)); i >= 0 {
 			found[i] = database{
-				name: row.Text(tsql.DatabaseName), guid: row.Text(tsql.IdentityGUID), shared: strings.ToUpper(row.Text(tsql.IdentityShared)),
-				family: row.Text(tsql.DatabaseFamily), owner: hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
-				grouped: row.Bool(tsql.DatabaseGrouped), readOnly: row.Bool(tsql.IdentityReadOnly), multiUser: row.Bool(tsql.IdentityMultiUser),
-				logChain: row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
-				broker:   row.Bool(tsql.BrokerOn),
-				trusted:  row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
+				name:      row.Text(tsql.DatabaseName),
+				guid:      row.Text(tsql.IdentityGUID),
+				shared:    strings.ToUpper(row.Text(tsql.IdentityShared)),
+				family:    row.Text(tsql.DatabaseFamily),
+				owner:     hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
+				grouped:   row.Bool(tsql.DatabaseGrouped),
+				readOnly:  row.Bool(tsql.IdentityReadOnly),
+				multiUser: row.Bool(tsql.IdentityMultiUser),
+				logChain:  row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
+				broker:    row.Bool(tsql.BrokerOn),
+				trusted:   row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
 			}
 		}
 	}
 	return found, err
 }
 
-// isLeftover reports whether a database outside the group refuses to open as a former secondary's copy does. It can say ONLINE.
+// isLeftover reports whether a database outside the group refuses to open as a former secondary's copy
+// does. It can say ONLINE.
 func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	_, err := r.SysadminRows(ctx, readTimeout, tsql.Open(name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
@@ -95,7 +103,8 @@ func (r *Replacer) hindrance() error {
 	case a.Operation != nil:
 		return errors.New("the primary is changing")
 	case a.Notes != nil && len(a.Notes.MayHoldMore) > 0:
-		return errors.New(strings.Join(a.Notes.MayHoldMore, ", ") + " may have commits that a forced failover lost, and the swap drops the copy there; first resume or rebuild that replica")
+		return errors.New(strings.Join(a.Notes.MayHoldMore, ", ") + " may have commits that a forced failover lost, " +
+			"and the swap drops the copy there; first resume or rebuild that replica")
 	}
 	return nil
 }

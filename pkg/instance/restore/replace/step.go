@@ -67,7 +67,8 @@ const (
 	stepSettleNew step = "settle the new database"
 	stepJoin      step = "join"
 	stepFinish    step = "finish"
-	// These end a replacement early. stepAbort only decides that; stepDiscard drops the new database, and stepLeave nothing.
+	// These end a replacement early. stepAbort only decides that; stepDiscard drops the new database, and
+	// stepLeave nothing.
 	stepAbort   step = "abort"
 	stepDiscard step = "discard"
 	stepLeave   step = "leave"
@@ -80,11 +81,13 @@ func (f facts) untouched() bool {
 }
 
 func (f facts) oldInPlace() bool {
-	return f.live.is(f.note.Old) && f.live.shared == f.note.Task.Live.GUID && (f.live.multiUser || f.note.SwapUntil.IsZero())
+	return f.live.is(f.note.Old) &&
+		f.live.shared == f.note.Task.Live.GUID &&
+		(f.live.multiUser || f.note.SwapUntil.IsZero())
 }
 
-// next chooses the step for a replacement that has not ended. The text is the cause of stepAbort and stepLeave, and is empty
-// for a cancellation.
+// next chooses the step for a replacement that has not ended. The text is the cause of stepAbort and stepLeave, and is
+// empty for a cancellation.
 func next(f facts) (step, string) {
 	n := f.note
 	inGroup := f.note.Task.Live.InGroup

@@ -21,15 +21,29 @@ func anyFacts(r *rand.Rand) facts {
 		guid := pick(r, "old", "new", "other", "")
 		scan := pick(r, "", "", "", "has a scan")
 		return pick(r, database{}, database{name: "x", leftover: true},
-			database{name: "x", guid: guid, shared: guid, grouped: coin(), readOnly: coin(), multiUser: coin(), scan: scan})
+			database{
+				name:      "x",
+				guid:      guid,
+				shared:    guid,
+				grouped:   coin(),
+				readOnly:  coin(),
+				multiUser: coin(),
+				scan:      scan,
+			})
 	}
 	now := time.Unix(1800000000, 0)
 	f := facts{
-		now: now, office: pick(r, undecided, leads, follows), live: some(), staged: some(), kept: some(),
-		allowed: pick(r, "", ag.ReplaceSwap, ag.ReplaceOpen), cancel: coin(),
+		now:     now,
+		office:  pick(r, undecided, leads, follows),
+		live:    some(),
+		staged:  some(),
+		kept:    some(),
+		allowed: pick(r, "", ag.ReplaceSwap, ag.ReplaceOpen),
+		cancel:  coin(),
 	}
 	n := &f.note
-	n.Task.Live, n.Old, n.New, n.Prepared = backup.LiveDatabase{GUID: "old", InGroup: coin()}, pick(r, "old", ""), pick(r, "new", ""), coin()
+	n.Task.Live, n.Old, n.New, n.Prepared = backup.LiveDatabase{GUID: "old", InGroup: coin()}, pick(r, "old", ""),
+		pick(r, "new", ""), coin()
 	n.SwapUntil = pick(r, time.Time{}, now.Add(-time.Second), now.Add(time.Second))
 	n.Opened = n.Task.Live.InGroup && n.New != "" && !n.SwapUntil.IsZero() && !f.live.is("old") && coin()
 	return f
@@ -45,16 +59,26 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 		seen[s] = true
 		n, begins := f.note, s == stepSwap && (f.note.SwapUntil.IsZero() || f.oldInPlace())
 		for promise, broken := range map[string]bool{
-			"a swap begins only on the primary, prepared and allowed": begins && (f.office != leads || !n.Prepared || f.allowed == ""),
-			"a canceled swap does not begin":                          begins && f.cancel && n.Old != "",
-			"no other database is swapped out":                        s == stepSwap && f.live.exists() && !f.live.is(n.Old) && !f.live.leftover,
-			"no other database is swapped in":                         s == stepSwap && !f.staged.is(n.New),
-			"no database is swapped during its encryption scan":       s == stepSwap && (f.live.scanning() || f.staged.scanning()),
-			"the old database is not settled during its scan":         s == stepSettleOld && f.kept.scanning(),
-			"a database that was open is not given up":                s == stepAbort && n.Opened,
-			"a cancellation changes nothing":                          s == stepAbort && why == "" && f.office == leads && !f.untouched(),
-			"only the new database joins, from the primary":           s == stepJoin && (!f.live.is(n.New) || f.office != leads),
-			"success needs the group":                                 s == stepFinish && (!f.live.is(n.New) || (n.Task.Live.InGroup && !f.live.grouped)),
+			"a swap begins only on the primary, prepared and allowed": begins &&
+				(f.office != leads || !n.Prepared || f.allowed == ""),
+			"a canceled swap does not begin": begins && f.cancel && n.Old != "",
+			"no other database is swapped out": s == stepSwap &&
+				f.live.exists() &&
+				!f.live.is(n.Old) &&
+				!f.live.leftover,
+			"no other database is swapped in": s == stepSwap && !f.staged.is(n.New),
+			"no database is swapped during its encryption scan": s == stepSwap &&
+				(f.live.scanning() || f.staged.scanning()),
+			"the old database is not settled during its scan": s == stepSettleOld && f.kept.scanning(),
+			"a database that was open is not given up":        s == stepAbort && n.Opened,
+			"a cancellation changes nothing": s == stepAbort &&
+				why == "" &&
+				f.office == leads &&
+				!f.untouched(),
+			"only the new database joins, from the primary": s == stepJoin &&
+				(!f.live.is(n.New) || f.office != leads),
+			"success needs the group": s == stepFinish &&
+				(!f.live.is(n.New) || (n.Task.Live.InGroup && !f.live.grouped)),
 		} {
 			if broken {
 				t.Fatalf("%s: got %q for %+v", promise, s, f)
@@ -69,7 +93,10 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 func TestNames_HaveAtMost128Units(t *testing.T) {
 	t.Parallel()
 	task := ag.ReplaceTask{Source: backup.Source{Database: strings.Repeat("😀", 64)}, At: time.Unix(1800000000, 0)}
-	for name, suffix := range map[string]string{task.KeptName(): "😀_before_20270115_080000", task.StagedName(): "😀_restored_20270115_080000"} {
+	for name, suffix := range map[string]string{
+		task.KeptName():   "😀_before_20270115_080000",
+		task.StagedName(): "😀_restored_20270115_080000",
+	} {
 		if units := len(utf16.Encode([]rune(name))); units < 127 || units > 128 || !strings.HasSuffix(name, suffix) {
 			t.Errorf("%s has %d units", name, units)
 		}

@@ -55,12 +55,18 @@ func (j *job) do(ctx context.Context, s step, why string, f facts) error {
 
 func (j *job) restore(ctx context.Context, f facts) error {
 	t := j.note.Task
-	a := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Source: t.Source, Name: t.StagedName(), Outcome: ag.RestoreOrdinary})
+	a := j.deps.Restore(ag.RestoreTask{
+		Identity: j.note.Restore,
+		Source:   t.Source,
+		Name:     t.StagedName(),
+		Outcome:  ag.RestoreOrdinary,
+	})
 	switch {
 	case a.State == ag.TaskRunning:
 		j.tell(a, "")
 		return errPending
-	case a.Error != nil && j.note.Old == "" && !f.cancel && lacksStore(a): // only this restore gives the group its database back
+	// only this restore gives the group its database back
+	case a.Error != nil && j.note.Old == "" && !f.cancel && lacksStore(a):
 		return j.pending("waiting for the store: %s", a.Error.Message)
 	case a.Error != nil:
 		return j.abort(f, a.Error.Message)
@@ -74,7 +80,9 @@ func (j *job) restore(ctx context.Context, f facts) error {
 	case found[0].starting():
 		return j.pending("waiting for database %s to be online", t.StagedName())
 	}
-	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool { return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker })
+	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool {
+		return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker
+	})
 	return j.save(func(n *volume.ReplaceNote) {
 		if n.Old == "" {
 			n.Broker = hadBroker
@@ -86,7 +94,10 @@ func (j *job) restore(ctx context.Context, f facts) error {
 }
 
 func lacksStore(a ag.TaskAnswer) bool {
-	return a.Restore != nil && slices.ContainsFunc(a.Restore.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleStore })
+	return a.Restore != nil &&
+		slices.ContainsFunc(a.Restore.Obstacles, func(o backup.Obstacle) bool {
+			return o.Reason == backup.ObstacleStore
+		})
 }
 
 // prepare gives the new database its settings and its first full backup.
@@ -112,14 +123,18 @@ func (j *job) prepare(ctx context.Context, f facts) error {
 	})
 }
 
-// inherit gives the new database the owner of the old one, whose application can depend on that. It leaves TRUSTWORTHY and
-// DB_CHAINING off, because the backup can have code that was removed since.
+// inherit gives the new database the owner of the old one, whose application can depend on that. It leaves TRUSTWORTHY
+// and DB_CHAINING off, because the backup can have code that was removed since.
 func (j *job) inherit(ctx context.Context, f facts) (remarks []string, err error) {
 	if j.note.Old == "" {
-		return []string{"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.name() + ": they were not taken over"}, nil
+		return []string{
+			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.name() + ": they were not taken over",
+		}, nil
 	}
 	if f.live.trusted {
-		remarks = append(remarks, "the replaced database has TRUSTWORTHY or DB_CHAINING on, and the restored one has both off; turn on what you still need")
+		remarks = append(remarks,
+			"the replaced database has TRUSTWORTHY or DB_CHAINING on, and the restored one has both off; "+
+				"turn on what you still need")
 	}
 	if f.live.owner == f.staged.owner {
 		return remarks, nil
@@ -130,7 +145,8 @@ func (j *job) inherit(ctx context.Context, f facts) (remarks []string, err error
 	}
 	const other = "the restored database has another owner than the replaced one: "
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
-		return append(remarks, other+"a change runs its DDL trigger "+triggers[0].Text(tsql.EnteredTrigger)+" as sysadmin"), nil
+		return append(remarks,
+			other+"a change runs its DDL trigger "+triggers[0].Text(tsql.EnteredTrigger)+" as sysadmin"), nil
 	}
 	err = j.WithSysadminFor(ctx, readTimeout, func(ctx context.Context, c mssql.Conn) error {
 		login, err := local.PrincipalName(ctx, c, f.live.owner)
@@ -224,15 +240,20 @@ func (j *job) join(ctx context.Context, f facts) error {
 		}
 		j.heldSince = cmp.Or(j.heldSince, f.now)
 		if f.now.Sub(j.heldSince) < time.Minute {
-			return j.pending("%s is read-only until its old copy on %s is dropped", f.live.name, strings.Join(holding, " and "))
+			return j.pending("%s is read-only until its old copy on %s is dropped",
+				f.live.name, strings.Join(holding, " and "))
 		}
-		return j.pending("%s is read-only until its old copy on %s is dropped; that has taken more than a minute, so check the copy and run: %s", f.live.name,
-			strings.Join(holding, " and "), advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0], "DROP DATABASE "+tsql.Ident(f.live.name)))
+		return j.pending("%s is read-only until its old copy on %s is dropped; that has taken more than a minute, "+
+			"so check the copy and run: %s", f.live.name,
+			strings.Join(holding, " and "),
+			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0], "DROP DATABASE "+tsql.Ident(f.live.name)))
 	}
 	if !f.allowed.Includes(ag.ReplaceOpen) {
 		return j.need(ag.ReplaceOpen)
 	}
-	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.save(func(n *volume.ReplaceNote) { n.Opened = true })); err != nil {
+	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.save(func(n *volume.ReplaceNote) {
+		n.Opened = true
+	})); err != nil {
 		return err
 	}
 	j.say("adding database %s to group %s", f.live.name, j.Config.Group)
@@ -257,7 +278,8 @@ func (j *job) finish(ctx context.Context, f facts) error {
 		}
 		if r := rows[0]; r.Int(tsql.CopySecondaries) > 0 && r.Int(tsql.CopySynchronized) == 0 {
 			j.tell(ag.TaskAnswer{
-				Step:    "copying database " + f.live.name + " to the other replicas; the group cannot fail over until one has it",
+				Step: "copying database " + f.live.name +
+					" to the other replicas; the group cannot fail over until one has it",
 				Percent: int(100 * r.Int(tsql.CopyCopied) / max(r.Int(tsql.CopyTotal), 1)),
 			}, "")
 			return errPending
@@ -270,8 +292,10 @@ func (j *job) finish(ctx context.Context, f facts) error {
 	}
 	return j.save(func(n *volume.ReplaceNote) {
 		if n.Broker && !f.live.broker {
-			n.Report.Notes = append(slices.Clip(n.Report.Notes), "SQL Server has refused to turn Service Broker on in "+f.live.name+
-				"; turn it off in other copies on this server, and set ENABLE_BROKER while the database is in no group")
+			n.Report.Notes = append(slices.Clip(n.Report.Notes),
+				"SQL Server has refused to turn Service Broker on in "+f.live.name+
+					"; turn it off in other copies on this server, and set ENABLE_BROKER while the database "+
+					"is in no group")
 		}
 		n.Ended = j.now()
 		if err != nil {
@@ -301,20 +325,25 @@ func (j *job) abort(f facts, why string) error {
 func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
 	c := j.Config
 	name := t.Source.Database
-	text := "to restore its latest state in the store, or another with --at, run: " + advice.For(c.Namespace, c.Name).RestoreDatabase(name)
+	text := "to restore its latest state in the store, or another with --at, run: " +
+		advice.For(c.Namespace, c.Name).RestoreDatabase(name)
 	if f.live.leftover {
-		text += "\nits old copy on " + j.Identity.Pod + " has that name, and can have newer commits than the store; if you do not need them, first run: " +
+		text += "\nits old copy on " + j.Identity.Pod +
+			" has that name, and can have newer commits than the store; if you do not need them, first run: " +
 			advice.For(c.Namespace, c.Name).Query(j.Identity.Pod, "DROP DATABASE "+tsql.Ident(name))
 	}
 	return text + "\nthe former primary keeps the replaced database with all its commits, as " + t.KeptName()
 }
 
-// discard stops the restore and drops the new database. On a former primary it also frees the name for the group's database.
+// discard stops the restore and drops the new database. On a former primary it also frees the name for
+// the group's database.
 func (j *job) discard(ctx context.Context, f facts) error {
 	j.say("removing the restored database")
 	a := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
 	switch finished := a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero(); {
-	case a.State == ag.TaskRunning, finished && f.staged.starting(), j.note.Moved && f.live.starting() && !f.live.grouped:
+	case a.State == ag.TaskRunning,
+		finished && f.staged.starting(),
+		j.note.Moved && f.live.starting() && !f.live.grouped:
 		return errPending
 	case finished && j.note.New == "" && f.staged.exists():
 		return j.save(func(n *volume.ReplaceNote) { n.New = f.staged.guid })
@@ -327,7 +356,11 @@ func (j *job) discard(ctx context.Context, f facts) error {
 			return j.exec(ctx, j.statements().DropNew(d.name))
 		}
 	}
-	if !j.note.SwapUntil.IsZero() && j.note.Task.Live.InGroup && f.live.is(j.note.Old) && !f.live.grouped && !f.kept.exists() {
+	if !j.note.SwapUntil.IsZero() &&
+		j.note.Task.Live.InGroup &&
+		f.live.is(j.note.Old) &&
+		!f.live.grouped &&
+		!f.kept.exists() {
 		return cmp.Or(j.exec(ctx, j.statements().SetAside()), errPending)
 	}
 	if f.kept.is(j.note.Old) && !j.note.Keeps {
@@ -342,8 +375,10 @@ func (j *job) leave(why string) error {
 		n.Ended = j.now()
 		n.Moved = why == ""
 		if why != "" {
-			n.Failure = fmt.Sprintf("%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
-				why, j.name(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod)
+			n.Failure = fmt.Sprintf(
+				"%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
+				why, j.name(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod,
+			)
 		}
 	})
 }

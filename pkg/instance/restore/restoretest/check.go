@@ -19,7 +19,8 @@ import (
 // checkTimeout is the largest restoreTest.timeoutSeconds. The operator ends a test earlier, by deleting its server.
 const checkTimeout = 7 * 24 * time.Hour
 
-// check examines the restored databases. What SQL Server says about one is its failure. An error means that there is no verdict.
+// check examines the restored databases. What SQL Server says about one is its failure. An error means
+// that there is no verdict.
 func (p *Prover) check(ctx context.Context, t ag.ProofTask, progress func(string, int)) ([]backup.Proof, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	var watching sync.WaitGroup
@@ -73,7 +74,8 @@ func (p *Prover) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (
 	return "", nil
 }
 
-// verdict turns an answer of SQL Server into a failure. It keeps only the first message, because later ones can quote rows.
+// verdict turns an answer of SQL Server into a failure. It keeps only the first message, because later
+// ones can quote rows.
 func verdict(step string, err error) (string, error) {
 	if !refusedByServer(err) {
 		return "", err

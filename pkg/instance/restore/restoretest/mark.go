@@ -21,8 +21,8 @@ import (
 const (
 	statementTimeout = time.Minute
 	logsAtOnce       = 4
-	// settle lies between the last marker and the first log backup. A restore stops all databases at the end of that backup, and the
-	// times of commits and of backups are rounded.
+	// settle lies between the last marker and the first log backup. A restore stops all databases at the end of that
+	// backup, and the times of commits and of backups are rounded.
 	settle = time.Second
 )
 
@@ -56,8 +56,8 @@ func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 	return proofs, p.backUpLogs(ctx, logged)
 }
 
-// setMarker returns false without an error for a database that does not accept the marker, as a DDL trigger can decide. Its backups can
-// still be restored and checked.
+// setMarker returns false without an error for a database that does not accept the marker, as a DDL trigger can decide.
+// Its backups can still be restored and checked.
 func (p *Prover) setMarker(ctx context.Context, database, marker string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()

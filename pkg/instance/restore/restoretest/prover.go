@@ -52,7 +52,8 @@ func (p *Prover) Ask(t ag.Task) ag.TaskAnswer {
 		return task.Finished(ag.TaskAnswer{}, nil)
 	case ag.ProofMark, ag.ProofCheck:
 	default:
-		return task.Refused("the instance manager of %s does not know the step %q of a restore test", p.Identity.Pod, t.Proof.Step)
+		return task.Refused("the instance manager of %s does not know the step %q of a restore test",
+			p.Identity.Pod, t.Proof.Step)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -23,7 +23,9 @@ import (
 
 // block returns the error for what a person must correct.
 func block(reason backup.ObstacleReason, remedy, format string, args ...any) error {
-	return &serverplan.Refusal{Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
+	return &serverplan.Refusal{
+		Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy},
+	}
 }
 
 // ofStore makes an error of the store an obstacle too.
@@ -66,8 +68,14 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 		return backup.RecoveryReport{}, err
 	}
 	rec := &record{
-		UID: r.Config.UID, From: t.From, Stage: backup.RecoveryRestoring, Started: r.Clock.Now().Wall.UTC(), Plan: plan,
-		Results: make([]result, len(plan.Databases)), Objects: objects.Set.Objects, Certificates: len(objects.Secrets.Certificates),
+		UID:          r.Config.UID,
+		From:         t.From,
+		Stage:        backup.RecoveryRestoring,
+		Started:      r.Clock.Now().Wall.UTC(),
+		Plan:         plan,
+		Results:      make([]result, len(plan.Databases)),
+		Objects:      objects.Set.Objects,
+		Certificates: len(objects.Secrets.Certificates),
 	}
 	if t.From.Follow {
 		rec.numberSlots()
@@ -76,12 +84,18 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 		return backup.RecoveryReport{}, err
 	}
 	r.objects = &objects
-	r.Log.Info("Restore of the server was started", "archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
+	r.Log.Info("Restore of the server was started",
+		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
 	return r.describe(), nil
 }
 
 func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
-	request := serverplan.Request{Recovery: t.From, Namespace: r.Config.Namespace, Name: r.Config.Name, Contained: r.Config.Containment()}
+	request := serverplan.Request{
+		Recovery:  t.From,
+		Namespace: r.Config.Namespace,
+		Name:      r.Config.Name,
+		Contained: r.Config.Containment(),
+	}
 	from, key, err := r.open(t)
 	request.Key = key
 	if err == nil && t.Own != nil {
@@ -124,8 +138,9 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 	var lacks []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
 		if bytes, space := need.On(volumes, kind), volumes[kind]; bytes > max(space.Spare(), 0) {
-			lacks = append(lacks, r.deps.Site.NoSpace(kind, space.SizeFor(bytes), fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
-				humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
+			lacks = append(lacks, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
+				fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
+					humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
 		}
 	}
 	if len(lacks) == 0 {
@@ -134,7 +149,10 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 	if r.deps.Site.AwaitGrowth(ctx, lacks, r.say) {
 		return r.fits(ctx, plan)
 	}
-	return &serverplan.Refusal{Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) })} // one that cannot grow
+	// one that cannot grow
+	return &serverplan.Refusal{
+		Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) }),
+	}
 }
 
 // say shows what a long step does, unless an obstacle is shown.
@@ -147,7 +165,12 @@ func (r *Recoverer) say(activity string) {
 }
 
 // readObjects opens an archive for reading a set.
-func (r *Recoverer) readObjects(ctx context.Context, t ag.RecoverTask, id string, read func(*archive.Archive, serverset.Key) (serverplan.Objects, error)) (serverplan.Objects, error) {
+func (r *Recoverer) readObjects(
+	ctx context.Context,
+	t ag.RecoverTask,
+	id string,
+	read func(*archive.Archive, serverset.Key) (serverplan.Objects, error),
+) (serverplan.Objects, error) {
 	from, key, err := r.open(t)
 	if err != nil {
 		return serverplan.Objects{}, err
@@ -162,12 +185,15 @@ func (r *Recoverer) readObjects(ctx context.Context, t ag.RecoverTask, id string
 
 // installCertificates prepares another replica for its copies of databases with TDE.
 func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	objects, err := r.readObjects(ctx, t, t.From.Archive, func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-		return serverplan.ObjectsAt(ctx, a, t.From.At, key)
-	})
+	objects, err := r.readObjects(ctx, t, t.From.Archive,
+		func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
+			return serverplan.ObjectsAt(ctx, a, t.From.At, key)
+		})
 	if err != nil {
 		return backup.RecoveryReport{}, err
 	}
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error { return w.Certificates(ctx, objects.Secrets.Certificates) })
+	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+		return w.Certificates(ctx, objects.Secrets.Certificates)
+	})
 	return backup.RecoveryReport{Stage: backup.RecoveryDone, Notes: refused}, err
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// insideFile has what a contained group gets. The group exists only after the recovery key is no longer sent, so this waits on the
-// volume, which is about to have the same in the group's master and msdb.
+// insideFile has what a contained group gets. The group exists only after the recovery key is no longer sent, so this
+// waits on the volume, which is about to have the same in the group's master and msdb.
 const insideFile = recordFolder + "/inside.json"
 
 // insideObjects is the content of insideFile.
@@ -36,7 +36,12 @@ func (r *Recoverer) keepInside(o serverplan.Objects, enableJobs bool) error {
 	if o.Inside == nil {
 		return nil
 	}
-	in := insideObjects{Logins: o.Inside.Logins, Messages: o.Inside.Messages, Hashes: o.Secrets.Inside.Hashes, Jobs: o.Secrets.Inside.Jobs}
+	in := insideObjects{
+		Logins:   o.Inside.Logins,
+		Messages: o.Inside.Messages,
+		Hashes:   o.Secrets.Inside.Hashes,
+		Jobs:     o.Secrets.Inside.Jobs,
+	}
 	for _, j := range in.Jobs {
 		if j.Enabled && enableJobs {
 			in.Enable = append(in.Enable, j.Name)
@@ -67,16 +72,20 @@ func (r *Recoverer) keptInside() (*insideObjects, error) {
 
 // ownedInside reports whether a database gets its owner only inside the contained group.
 func ownedInside(o serverplan.Objects, d serverplan.Database) bool {
-	return o.Inside != nil && !d.Outside && slices.ContainsFunc(o.Inside.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
+	return o.Inside != nil &&
+		!d.Outside &&
+		slices.ContainsFunc(o.Inside.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
 }
 
-// AwaitsLogins reports whether the contained group has yet to get its logins. Until then no other login may take their names.
+// AwaitsLogins reports whether the contained group has yet to get its logins. Until then no other login
+// may take their names.
 func (r *Recoverer) AwaitsLogins() bool {
 	rec := r.record.Load()
 	return r.Config.Contained && rec != nil && rec.Stage == backup.RecoveryJoining && !rec.LoginsInside
 }
 
-// fillInside gives the contained group its logins, and once the databases have joined what names those. It reports whether all is done.
+// fillInside gives the contained group its logins, and once the databases have joined what names those.
+// It reports whether all is done.
 // The objects are nowhere else on the new servers, so it waits for as long as another replica is the primary.
 func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, err error) {
 	if !r.Config.Contained {
@@ -84,7 +93,8 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	}
 	rec := r.record.Load()
 	in, err := r.keptInside()
-	away := "the primary changed before the contained group had its logins and jobs. To finish: " + advice.For(r.Config.Namespace, r.Config.Name).FailoverTo(r.Identity.Pod)
+	away := "the primary changed before the contained group had its logins and jobs. To finish: " +
+		advice.For(r.Config.Namespace, r.Config.Name).FailoverTo(r.Identity.Pod)
 	switch {
 	case err != nil:
 		return false, err
@@ -112,7 +122,9 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 		return false, err
 	}
 	err = r.change(func(next *record) {
-		next.LoginsInside, next.Notes = true, slices.DeleteFunc(next.Notes, func(note string) bool { return note == away || slices.Contains(w.Refused, note) })
+		next.LoginsInside, next.Notes = true, slices.DeleteFunc(next.Notes, func(note string) bool {
+			return note == away || slices.Contains(w.Refused, note)
+		})
 		next.Notes = append(w.Refused, next.Notes...)
 	})
 	if err != nil || !rec.LoginsInside {
@@ -121,7 +133,8 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	return true, r.deps.Site.Disk.Remove(insideFile)
 }
 
-// finishInside restores default databases, owners and jobs. Clients have had the logins for a while, so nothing else of them is changed.
+// finishInside restores default databases, owners and jobs. Clients have had the logins for a while, so
+// nothing else of them is changed.
 func finishInside(ctx context.Context, w *serverobjects.SetWriter, in *insideObjects, rec *record) error {
 	err := w.DefaultDatabases(ctx, in.Logins)
 	for i, d := range rec.Plan.Databases {

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A cutover without data loss reads the store every hurriedPause, because the source is closed meanwhile. After hurryFor, a person is
-// unlikely to be waiting.
+// A cutover without data loss reads the store every hurriedPause, because the source is closed meanwhile. After
+// hurryFor, a person is unlikely to be waiting.
 const (
 	hurriedPause = 500 * time.Millisecond
 	hurryFor     = 15 * time.Minute
@@ -71,7 +71,10 @@ func (r *Recoverer) cutOver() error {
 		for i, d := range next.Plan.Databases {
 			if slices.Contains(c.request.Without, d.Name) {
 				next.Results[i].Gone = true
-				next.Plan.Excluded = append(slices.Clip(next.Plan.Excluded), archive.Database{Name: d.Name, Family: d.Family})
+				next.Plan.Excluded = append(slices.Clip(next.Plan.Excluded), archive.Database{
+					Name:   d.Name,
+					Family: d.Family,
+				})
 				next.Plan.Notes = append(slices.Clip(next.Plan.Notes), "the cutover has given up database "+d.Name)
 			}
 		}
@@ -79,12 +82,15 @@ func (r *Recoverer) cutOver() error {
 	if err == nil {
 		r.objects = nil
 		clear(r.progress)
-		r.Log.Info("Standby is opening", "request", c.request.ID, "allowDataLoss", c.request.AllowDataLoss, "until", until)
+		r.Log.Info(
+			"Standby is opening", "request", c.request.ID, "allowDataLoss", c.request.AllowDataLoss, "until", until,
+		)
 	}
 	return err
 }
 
-// openAll recovers the databases of a standby after its cutover, which needs no store. Canceling them would drop the data.
+// openAll recovers the databases of a standby after its cutover, which needs no store. Canceling them
+// would drop the data.
 func (r *Recoverer) openAll() (done bool, err error) {
 	if !r.record.Load().From.Follow {
 		return true, nil
@@ -109,12 +115,14 @@ func (f *follower) awaited(rec *record) string {
 		switch {
 		case slices.Contains(q.Without, d.Name):
 		case !s.Usable:
-			return fmt.Sprintf("%s cannot be opened yet: %s", d.Name, cmp.Or(d.Failure, s.Problem, "its full backup is not restored"))
+			return fmt.Sprintf("%s cannot be opened yet: %s",
+				d.Name, cmp.Or(d.Failure, s.Problem, "its full backup is not restored"))
 		case q.AllowDataLoss && s.Round != f.cutover.round:
 			return d.Name + " is taking the newest backups"
 		case q.AllowDataLoss:
 		case !slices.ContainsFunc(f.closing.Ends, func(e serverset.End) bool { return e.Database == d.Name }):
-			return "the source's primary has taken no last backup of " + d.Name + "; to give it up, run the cutover again with --without"
+			return "the source's primary has taken no last backup of " + d.Name +
+				"; to give it up, run the cutover again with --without"
 		case !slices.ContainsFunc(f.closing.Ends, func(e serverset.End) bool { return e.Within(s.Last) }):
 			return d.Name + " does not have its last backup yet" + prefixed(": ", lacks(s))
 		}
@@ -122,7 +130,8 @@ func (f *follower) awaited(rec *record) string {
 	return ""
 }
 
-// awaitedOfSource returns "" if the newest set names the last backups of the request's closure, and each is that of a known database.
+// awaitedOfSource returns "" if the newest set names the last backups of the request's closure, and each
+// is that of a known database.
 func (f *follower) awaitedOfSource(rec *record) string {
 	q := f.cutover.request
 	switch {

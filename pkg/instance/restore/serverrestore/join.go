@@ -65,7 +65,8 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	placed := slices.DeleteFunc(rec.toJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
 		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
-			!objectsync.Ignored(ignored, name) && !slices.ContainsFunc(apart, func(x string) bool { return strings.EqualFold(x, name) })
+			!objectsync.Ignored(ignored, name) &&
+			!slices.ContainsFunc(apart, func(x string) bool { return strings.EqualFold(x, name) })
 	})
 	if len(placed) == 0 {
 		return nil
@@ -85,11 +86,14 @@ func (r *Recoverer) leftBehind() (notes []string) {
 		names = append(names, rec.Plan.Databases[i].Name)
 	}
 	if len(names) > 0 {
-		notes = append(notes, "the primary changed before these databases had joined the group, so only "+r.Identity.Pod+" has them: "+
-			serverplan.Some(names)+"; make it the primary again, and add each of them: "+advice.For(r.Config.Namespace, r.Config.Name).AddDatabase(names[0]))
+		notes = append(notes,
+			"the primary changed before these databases had joined the group, so only "+r.Identity.Pod+" has them: "+
+				serverplan.Some(names)+"; make it the primary again, and add each of them: "+
+				advice.For(r.Config.Namespace, r.Config.Name).AddDatabase(names[0]))
 	}
 	if len(rec.Jobs) > 0 {
-		notes = append(notes, "the primary changed before the jobs were enabled, so they are disabled on "+r.Identity.Pod)
+		notes = append(notes,
+			"the primary changed before the jobs were enabled, so they are disabled on "+r.Identity.Pod)
 	}
 	return notes
 }

@@ -56,7 +56,8 @@ type result struct {
 	Failure  string `json:"failure,omitempty"`
 	// Placed is true once it is in the group, or is known to stay outside.
 	Placed bool `json:"placed,omitempty"`
-	// Slot takes the place of the index in its identity, because the databases of a standby change. Gone ones are to be dropped.
+	// Slot takes the place of the index in its identity, because the databases of a standby change. Gone
+	// ones are to be dropped.
 	Slot int  `json:"slot,omitempty"`
 	Gone bool `json:"gone,omitempty"`
 }
@@ -69,8 +70,10 @@ func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
 // serves reports whether the record is that of a request.
 func (r *record) serves(from backup.Recovery) bool {
 	was := r.From
-	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) && from.At.Equal(was.At) &&
-		slices.Equal(from.Databases, was.Databases) && from.Follow == was.Follow
+	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) &&
+		from.At.Equal(was.At) &&
+		slices.Equal(from.Databases, was.Databases) &&
+		from.Follow == was.Follow
 }
 
 // identity names the current attempt to restore a database.

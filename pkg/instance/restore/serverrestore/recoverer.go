@@ -23,7 +23,8 @@ import (
 )
 
 const (
-	// The pauses between two steps: while databases are restored, while the server or the group is waited for, and after an obstacle.
+	// The pauses between two steps: while databases are restored, while the server or the group is waited
+	// for, and after an obstacle.
 	whileWorking  = 250 * time.Millisecond
 	whileWaiting  = 2 * time.Second
 	afterObstacle = 20 * time.Second
@@ -67,7 +68,8 @@ type Recoverer struct {
 	unreadable error
 	// objects is nil until they were read in this run, and again when they are no longer needed.
 	objects *serverplan.Objects
-	// prepared is true once this run has restored the certificates and logins, and settled once it has done the rest of the objects.
+	// prepared is true once this run has restored the certificates and logins, and settled once it has
+	// done the rest of the objects.
 	prepared, settled bool
 	// progress has, by index, the last answer about each database that this run has asked for.
 	progress map[int]*ag.TaskAnswer
@@ -90,7 +92,10 @@ func New(server *local.Server, deps Deps) *Recoverer {
 func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	installed := t.Step == ag.RecoverCertificates && r.answered == t.Step && r.answeredSet == t.Set && r.report.Stage == backup.RecoveryDone
+	installed := t.Step == ag.RecoverCertificates &&
+		r.answered == t.Step &&
+		r.answeredSet == t.Set &&
+		r.report.Stage == backup.RecoveryDone
 	if t.Step == ag.RecoverCheck || (!installed && !reflect.DeepEqual(t, r.task)) {
 		r.task = t
 		r.wake.Signal()
@@ -115,7 +120,10 @@ func (r *Recoverer) Rounds(ctx context.Context) {
 		r.answered = t.Step
 		r.answeredSet = t.Set
 		r.report = report
-		if t.Step == ag.RecoverCertificates && r.task.Step == t.Step && r.task.Set == t.Set && report.Stage == backup.RecoveryDone {
+		if t.Step == ag.RecoverCertificates &&
+			r.task.Step == t.Step &&
+			r.task.Set == t.Set &&
+			report.Stage == backup.RecoveryDone {
 			r.task = ag.RecoverTask{} // the key is no longer needed
 		}
 		r.mu.Unlock()
@@ -160,9 +168,12 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 		report = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	}
 	switch {
-	case rec == nil, rec.Stage == backup.RecoveryDone, rec.open() && t.Step != ag.RecoverRestore && t.Step != ag.RecoverFinish:
+	case rec == nil,
+		rec.Stage == backup.RecoveryDone,
+		rec.open() && t.Step != ag.RecoverRestore && t.Step != ag.RecoverFinish:
 		return report, 0
-	case report.Stage == backup.RecoveryRestoring && (!rec.following() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
+	case report.Stage == backup.RecoveryRestoring &&
+		(!rec.following() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
 		return report, whileWorking
 	}
 	return report, whileWaiting
@@ -183,7 +194,8 @@ func (r *Recoverer) dispatch(ctx context.Context, t ag.RecoverTask, rec *record)
 		err = r.follow(ctx)
 	case !rec.open():
 	case t.Step == ag.RecoverFinish && rec.following():
-		err = block(backup.ObstacleVolume, "", "the data volume of %s is that of a standby, which opens only with a cutover", r.Identity.Pod)
+		err = block(backup.ObstacleVolume, "",
+			"the data volume of %s is that of a standby, which opens only with a cutover", r.Identity.Pod)
 	case t.Step == ag.RecoverFinish:
 		err = r.withdraw(ctx)
 	default:
@@ -231,11 +243,14 @@ func (r *Recoverer) ToJoin() (names []string) {
 	return names
 }
 
-// Consents reports whether the task is about a restored database that may join whatever its size: the person who asked for the
-// recovery has asked for that. It notes a declaration that keeps the database outside.
+// Consents reports whether the task is about a restored database that may join whatever its size: the person who asked
+// for the recovery has asked for that. It notes a declaration that keeps the database outside.
 func (r *Recoverer) Consents(t ag.DatabaseTask) bool {
 	rec := r.record.Load()
-	if rec == nil || !slices.ContainsFunc(rec.toJoin(), func(i int) bool { return strings.EqualFold(rec.Plan.Databases[i].Name, t.Name) }) {
+	if rec == nil ||
+		!slices.ContainsFunc(rec.toJoin(), func(i int) bool {
+			return strings.EqualFold(rec.Plan.Databases[i].Name, t.Name)
+		}) {
 		return false
 	}
 	if t.Outside && !t.Agreed {

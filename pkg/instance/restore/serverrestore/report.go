@@ -17,7 +17,9 @@ const (
 )
 
 // shownFirst orders the states in a report.
-var shownFirst = []backup.DatabaseState{backup.DatabaseFailed, backup.DatabaseRestoring, backup.DatabaseWaiting, backup.DatabaseRestored}
+var shownFirst = []backup.DatabaseState{
+	backup.DatabaseFailed, backup.DatabaseRestoring, backup.DatabaseWaiting, backup.DatabaseRestored,
+}
 
 // waiting is the report while nothing is known.
 func waiting(step string) backup.RecoveryReport {
@@ -31,8 +33,13 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 		return waiting("")
 	}
 	report := backup.RecoveryReport{
-		Stage: rec.Stage, Archive: rec.Plan.Archive, Until: rec.Plan.Until, Started: rec.Started, Total: len(rec.Results),
-		Certificates: rec.Certificates, Notes: slices.Concat(rec.Notes, rec.Plan.Notes),
+		Stage:        rec.Stage,
+		Archive:      rec.Plan.Archive,
+		Until:        rec.Plan.Until,
+		Started:      rec.Started,
+		Total:        len(rec.Results),
+		Certificates: rec.Certificates,
+		Notes:        slices.Concat(rec.Notes, rec.Plan.Notes),
 	}
 	failed := 0
 	for i, d := range rec.Plan.Databases {
@@ -61,7 +68,8 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 		report.Stage = backup.RecoveryIncomplete
 	}
 	slices.SortStableFunc(report.Databases, func(a, b backup.RecoveredDatabase) int {
-		if order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State); order != 0 || !rec.following() {
+		if order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State); order != 0 ||
+			!rec.following() {
 			return order
 		}
 		return a.Until.Compare(b.Until) // the plan of a cutover names the oldest

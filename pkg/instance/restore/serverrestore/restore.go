@@ -25,7 +25,8 @@ const atOnce = 2
 func (r *Recoverer) advance(ctx context.Context, t ag.RecoverTask) error {
 	rec := r.record.Load()
 	if !rec.serves(t.From) || t.From.Backup != rec.From.Backup {
-		return block(backup.ObstacleVolume, "", "the data volume of %s has a part of another restore, from archive %s", r.Identity.Pod, rec.Plan.Archive)
+		return block(backup.ObstacleVolume, "", "the data volume of %s has a part of another restore, from archive %s",
+			r.Identity.Pod, rec.Plan.Archive)
 	}
 	if rec.From.Follow {
 		if ready, err := r.standBy(ctx, t); !ready {
@@ -62,14 +63,15 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 		r.objects = &objects
 	}
 	if r.objects == nil {
-		objects, err := r.readObjects(ctx, t, rec.Plan.Archive, func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-			objects, err := serverplan.ReadObjects(ctx, a, rec.Plan.Set, key)
-			if err == nil {
-				err = objects.AddCertificates(ctx, a, key, rec.Plan.Certificates)
-			}
+		objects, err := r.readObjects(ctx, t, rec.Plan.Archive,
+			func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
+				objects, err := serverplan.ReadObjects(ctx, a, rec.Plan.Set, key)
+				if err == nil {
+					err = objects.AddCertificates(ctx, a, key, rec.Plan.Certificates)
+				}
 
-			return objects, err
-		})
+				return objects, err
+			})
 		if err != nil {
 			return err
 		}
@@ -102,14 +104,18 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 	return err
 }
 
-// askAll follows the restores that were started, and starts the next ones. One that was refused is asked for again, because its obstacle
-// can go away. One that has failed is tried again only by the next run.
+// askAll follows the restores that were started, and starts the next ones. One that was refused is asked for again,
+// because its obstacle can go away. One that has failed is tried again only by the next run.
 func (r *Recoverer) askAll(t ag.RecoverTask) (running int, err error) {
 	rec := r.record.Load()
 	for _, started := range []bool{true, false} {
 		for i, d := range rec.Plan.Databases {
 			p := r.progress[i]
-			if rec.Results[i].restored() || d.Failure != "" || (p != nil) != started || (started && p.State == ag.TaskFailed) || (!started && running >= atOnce && !rec.From.Follow) {
+			if rec.Results[i].restored() ||
+				d.Failure != "" ||
+				(p != nil) != started ||
+				(started && p.State == ag.TaskFailed) ||
+				(!started && running >= atOnce && !rec.From.Follow) {
 				continue
 			}
 			answer := r.askFor(t, rec, i)
@@ -130,10 +136,18 @@ func (r *Recoverer) askFor(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	}
 	d := rec.Plan.Databases[i]
 	return r.deps.Restore(ag.RestoreTask{
-		Identity: rec.identity(i), Name: d.Name, Outcome: ag.RestoreOrdinary,
+		Identity: rec.identity(i),
+		Name:     d.Name,
+		Outcome:  ag.RestoreOrdinary,
 		Source: backup.Source{
-			Store: &t.Store.For, Credentials: t.Store, Archive: rec.Plan.Archive, Database: d.Name, Family: d.Family,
-			At: d.At, Backup: rec.From.Backup, NotBefore: d.Until,
+			Store:       &t.Store.For,
+			Credentials: t.Store,
+			Archive:     rec.Plan.Archive,
+			Database:    d.Name,
+			Family:      d.Family,
+			At:          d.At,
+			Backup:      rec.From.Backup,
+			NotBefore:   d.Until,
 		},
 	})
 }
@@ -144,7 +158,11 @@ func (r *Recoverer) note(i int, a ag.TaskAnswer) (err error) {
 	case a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero():
 		r.settled = false
 		err = r.change(func(next *record) {
-			next.Results[i] = result{Slot: next.Results[i].Slot, Until: cmp.Or(a.Restore.Until, next.Plan.Until), Notes: a.Restore.Notes}
+			next.Results[i] = result{
+				Slot:  next.Results[i].Slot,
+				Until: cmp.Or(a.Restore.Until, next.Plan.Until),
+				Notes: a.Restore.Notes,
+			}
 		})
 	case a.State == ag.TaskFailed:
 		err = r.change(func(next *record) {
@@ -165,7 +183,11 @@ func (r *Recoverer) settle(ctx context.Context) error {
 	rec := r.record.Load()
 	o := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
-		err := errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates), w.Logins(ctx, o.Logins, o.Secrets.Hashes))
+		err := errors.Join(
+			w.Settings(ctx, o.Set),
+			w.Certificates(ctx, o.Secrets.Certificates),
+			w.Logins(ctx, o.Logins, o.Secrets.Hashes),
+		)
 		for i, d := range rec.Plan.Databases {
 			if err == nil && rec.Results[i].restored() && d.Owner != "" && d.Owner != ag.SIDOfSA && !ownedInside(o, d) {
 				err = w.Owner(ctx, d.Name, d.Owner)
@@ -185,11 +207,13 @@ func (r *Recoverer) settle(ctx context.Context) error {
 			next.Settled = true
 			next.Notes = refused
 			if o.ContainedAuthentication && r.Config.Group != "" {
-				next.Notes = append(next.Notes, "a contained database joins the group only after you run this on the other replicas: "+
-					strings.Join(strings.Fields(tsql.EnableContainedAuthentication()), " "))
+				next.Notes = append(next.Notes,
+					"a contained database joins the group only after you run this on the other replicas: "+
+						strings.Join(strings.Fields(tsql.EnableContainedAuthentication()), " "))
 			}
 		case !next.Settled && next.Plan.Set != "":
-			next.Notes = append(refused, "jobs, messages and default databases are not restored, because spec.restoreFrom was removed before")
+			next.Notes = append(refused,
+				"jobs, messages and default databases are not restored, because spec.restoreFrom was removed before")
 		}
 	})
 	r.settled = err == nil

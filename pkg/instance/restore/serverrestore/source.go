@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	// setFile is a copy of the source's newest set, whose secrets stay encrypted. With it, a standby opens without the store.
+	// setFile is a copy of the source's newest set, whose secrets stay encrypted. With it, a standby
+	// opens without the store.
 	setFile = recordFolder + "/server.json"
 	// readTimeout bounds one reading of the source's archive.
 	readTimeout = 10 * time.Minute
@@ -76,7 +77,11 @@ func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (arc
 		return archive.Plan{}, err
 	}
 	plan, err := a.Plan(ctx, archive.Request{
-		Database: f.database.Name, Family: f.database.Family, Server: f.database.Server, At: at, Refused: refused,
+		Database: f.database.Name,
+		Family:   f.database.Family,
+		Server:   f.database.Server,
+		At:       at,
+		Refused:  refused,
 	})
 	f.wanted.add(plan.Steps)
 
@@ -136,7 +141,8 @@ func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err err
 	_, key, err := r.open(t)
 	if err == nil && key != nil {
 		if o.Secrets, err = o.Open(key); err != nil {
-			err = block(backup.ObstacleKey, "use the key whose public half is "+o.Recipient, "the recovery key does not open the logins of the source: %v", err)
+			err = block(backup.ObstacleKey, "use the key whose public half is "+o.Recipient,
+				"the recovery key does not open the logins of the source: %v", err)
 		}
 	}
 	return o, err

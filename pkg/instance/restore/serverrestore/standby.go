@@ -18,7 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// seldom is the pause between two surveys of a source whose set has not changed, and before a failed database is tried again.
+// seldom is the pause between two surveys of a source whose set has not changed, and before a failed
+// database is tried again.
 const seldom = 5 * time.Minute
 
 // standby is what a record has for spec.restoreFrom.follow.
@@ -64,8 +65,8 @@ type follower struct {
 
 func (r *Recoverer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// standBy keeps a standby current, and opens it when a cutover allows that. ready is true once it is opened, and has only the
-// databases that are to be recovered.
+// standBy keeps a standby current, and opens it when a cutover allows that. ready is true once it is opened, and has
+// only the databases that are to be recovered.
 func (r *Recoverer) standBy(ctx context.Context, t ag.RecoverTask) (ready bool, err error) {
 	if err := r.connectSource(t); err != nil {
 		return false, err
@@ -98,7 +99,8 @@ func (r *Recoverer) connectSource(t ag.RecoverTask) error {
 	return nil
 }
 
-// watchSource reads the list of sets when that is due. A failure does not stop the databases, or a cutover with data loss.
+// watchSource reads the list of sets when that is due. A failure does not stop the databases, or a
+// cutover with data loss.
 func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 	f := &r.follower
 	if r.now().Sub(f.listed) < restore.LookEvery && f.cutover.listedIn == f.cutover.round {
@@ -142,7 +144,12 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 	if err != nil {
 		return err
 	}
-	plan, o, err := serverplan.Survey(ctx, a, serverplan.Request{Recovery: t.From, Name: r.Config.Name, Contained: r.Config.Containment(), Key: key})
+	plan, o, err := serverplan.Survey(ctx, a, serverplan.Request{
+		Recovery:  t.From,
+		Name:      r.Config.Name,
+		Contained: r.Config.Containment(),
+		Key:       key,
+	})
 	if err == nil {
 		err = o.AddCertificates(ctx, a, key, wanted)
 	}
@@ -220,7 +227,8 @@ func (r *Recoverer) discardGone() (done bool, err error) {
 		}
 		name := rec.Plan.Databases[i].Name
 		err := r.change(func(next *record) {
-			next.Plan.Databases, next.Results = slices.Delete(next.Plan.Databases, i, i+1), slices.Delete(next.Results, i, i+1)
+			next.Plan.Databases, next.Results = slices.Delete(next.Plan.Databases, i, i+1),
+				slices.Delete(next.Results, i, i+1)
 		})
 		if err != nil {
 			return false, err
@@ -265,8 +273,12 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 		round = "opened"
 	}
 	answer, standing := r.deps.Follow(restore.Follow{
-		Identity: identity, Name: d.Name, Source: d.Name, Round: round,
-		Backups: followed{source: f.source, database: d, ended: ended}, Ends: func(restore.Standing) bool { return ended() },
+		Identity: identity,
+		Name:     d.Name,
+		Source:   d.Name,
+		Round:    round,
+		Backups:  followed{source: f.source, database: d, ended: ended},
+		Ends:     func(restore.Standing) bool { return ended() },
 	})
 	if answer.State == ag.TaskFailed {
 		standing = restore.Standing{}

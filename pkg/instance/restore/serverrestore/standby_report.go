@@ -64,8 +64,8 @@ func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase
 	return d
 }
 
-// until is the moment of a standby's data. While all databases have all backups, it is that of the newest, because an idle one has
-// only one an hour. Otherwise it is that of the oldest one that lacks some.
+// until is the moment of a standby's data. While all databases have all backups, it is that of the newest, because an
+// idle one has only one an hour. Otherwise it is that of the oldest one that lacks some.
 func (f *follower) until(rec *record) time.Time {
 	var newest, lagging time.Time
 	for _, d := range rec.Plan.Databases {
@@ -88,8 +88,12 @@ func (f *follower) until(rec *record) time.Time {
 func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) {
 	f := &r.follower
 	s := &backup.StandbyReport{
-		Source: rec.Standby.Source, LogIntervalSeconds: rec.Standby.LogIntervalSeconds, State: backup.StandbyFollowing,
-		Opened: rec.Standby.Opened, Closure: rec.Standby.Closure, Set: rec.Plan.Set,
+		Source:             rec.Standby.Source,
+		LogIntervalSeconds: rec.Standby.LogIntervalSeconds,
+		State:              backup.StandbyFollowing,
+		Opened:             rec.Standby.Opened,
+		Closure:            rec.Standby.Closure,
+		Set:                rec.Plan.Set,
 	}
 	report.Standby = s
 	if s.Opened {
@@ -109,13 +113,15 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 	if before := r.times.Load(); before != nil {
 		times.synced = before.synced
 	}
-	if s.State == backup.StandbyFollowing && !slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" }) {
+	if s.State == backup.StandbyFollowing &&
+		!slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" }) {
 		times.synced = oldestLook
 	}
 	r.times.Store(&times)
 }
 
-// standbyState returns the worst state of a database with its explanation, and when the oldest of their last looks began.
+// standbyState returns the worst state of a database with its explanation, and when the oldest of their
+// last looks began.
 func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestLook time.Time) {
 	f := &r.follower
 	patience := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
@@ -136,7 +142,8 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 		case !s.Current():
 			loading = true
 		case s.Last.RecoveryModel != chain.Simple && s.Looked.Sub(d.Until) > patience:
-			silent = cmp.Or(silent, fmt.Sprintf("the archive has no backup of %s since %s", d.Name, humanize.RFC3339(d.Until)))
+			silent = cmp.Or(silent,
+				fmt.Sprintf("the archive has no backup of %s since %s", d.Name, humanize.RFC3339(d.Until)))
 		}
 		if s.Looked.Before(oldestLook) {
 			oldestLook = s.Looked
@@ -158,17 +165,22 @@ type standbyTimes struct{ restored, synced time.Time }
 
 // Collector returns the metrics of a standby, for the caller to register. Other servers have none.
 func (r *Recoverer) Collector() prometheus.Collector {
-	restored := prometheus.NewDesc("mssql_standby_restored_timestamp_seconds", "Moment whose data the standby has, as a Unix time; 0 if it is unknown.", nil, nil)
+	restored := prometheus.NewDesc("mssql_standby_restored_timestamp_seconds",
+		"Moment whose data the standby has, as a Unix time; 0 if it is unknown.", nil, nil)
 	synced := prometheus.NewDesc("mssql_standby_synced_timestamp_seconds",
-		"When the standby last had all backups of a source that still writes them, as a Unix time; 0 if not since the start.", nil, nil)
-	return collector{all: []*prometheus.Desc{restored, synced}, collect: func(ch chan<- prometheus.Metric) {
-		if rec := r.record.Load(); rec == nil || !rec.following() {
-			return
-		}
-		times := cmp.Or(r.times.Load(), &standbyTimes{})
-		ch <- prometheus.MustNewConstMetric(restored, prometheus.GaugeValue, float64(max(times.restored.Unix(), 0)))
-		ch <- prometheus.MustNewConstMetric(synced, prometheus.GaugeValue, float64(max(times.synced.Unix(), 0)))
-	}}
+		"When the standby last had all backups of a source that still writes them, as a Unix time; "+
+			"0 if not since the start.", nil, nil)
+	return collector{
+		all: []*prometheus.Desc{restored, synced},
+		collect: func(ch chan<- prometheus.Metric) {
+			if rec := r.record.Load(); rec == nil || !rec.following() {
+				return
+			}
+			times := cmp.Or(r.times.Load(), &standbyTimes{})
+			ch <- prometheus.MustNewConstMetric(restored, prometheus.GaugeValue, float64(max(times.restored.Unix(), 0)))
+			ch <- prometheus.MustNewConstMetric(synced, prometheus.GaugeValue, float64(max(times.synced.Unix(), 0)))
+		},
+	}
 }
 
 type collector struct {

@@ -52,17 +52,25 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		last := chain.Set{Kind: chain.Log, End: now.Add(-c.age), RecoveryModel: c.model}
 		r := &Recoverer{
 			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
-			follower: follower{listed: now, standings: map[string]restore.Standing{"orders": {Usable: true, Last: last, Looked: now, Newer: c.newer}}},
+			follower: follower{
+				listed: now,
+				standings: map[string]restore.Standing{
+					"orders": {Usable: true, Last: last, Looked: now, Newer: c.newer},
+				},
+			},
 		}
 		databases := []serverplan.Database{{Name: "orders"}}
 		if c.lacks {
 			databases = append(databases, serverplan.Database{Name: "new", Failure: "it has no backup"})
 		}
 		r.record.Store(&record{
-			From: backup.Recovery{Follow: true}, Standby: standby{Source: "data/demo", LogIntervalSeconds: 300},
-			Plan: serverplan.Plan{Databases: databases}, Results: make([]result, len(databases)),
+			From:    backup.Recovery{Follow: true},
+			Standby: standby{Source: "data/demo", LogIntervalSeconds: 300},
+			Plan:    serverplan.Plan{Databases: databases},
+			Results: make([]result, len(databases)),
 		})
-		if p := r.describe().Standby.Problem; strings.HasSuffix(p, "backup create demo -n data --database orders") == c.newer.IsZero() {
+		if p := r.describe().Standby.Problem; strings.HasSuffix(p,
+			"backup create demo -n data --database orders") == c.newer.IsZero() {
 			t.Errorf("%s: %q", name, p)
 		}
 		state, registry := r.describe().Standby.State, prometheus.NewPedanticRegistry()
@@ -73,7 +81,9 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		}
 		restored := metrics[0].GetMetric()[0].GetGauge().GetValue()
 		synced := metrics[1].GetMetric()[0].GetGauge().GetValue()
-		if state != c.want || restored != float64(last.End.Unix()) || (synced == float64(now.Unix())) != (c.want == backup.StandbyFollowing && !c.lacks) {
+		if state != c.want ||
+			restored != float64(last.End.Unix()) ||
+			(synced == float64(now.Unix())) != (c.want == backup.StandbyFollowing && !c.lacks) {
 			t.Errorf("%s: %s, restored to %.0f, synced at %.0f", name, state, restored, synced)
 		}
 	}

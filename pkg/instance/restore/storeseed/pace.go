@@ -90,7 +90,8 @@ func (p *pace) keepsMissingLog() bool {
 	return p.quick > maxQuickPasses && p.lastAt-p.firstQuickAt >= patience
 }
 
-// hopeless says why the store cannot serve, or "". still is the time since any rebuild of this server has made progress.
+// hopeless says why the store cannot serve, or "". still is the time since any rebuild of this server has
+// made progress.
 // fillTime extends the limit on that time.
 func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) string {
 	switch {
@@ -101,14 +102,16 @@ func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) str
 	case p.keepsMissingLog():
 		return "the copy gets each new backup, and still lacks transaction log that it needs to join"
 	case still >= max(stillFor, now-still-p.began)+fillTime:
-		return "no progress for " + humanize.Age(still) + ": " + cmp.Or(a.Step, "the copy cannot join with the log backups in the store")
+		return "no progress for " + humanize.Age(still) + ": " +
+			cmp.Or(a.Step, "the copy cannot join with the log backups in the store")
 	}
 	return ""
 }
 
 func (p *pace) next(now time.Duration, f facts) step {
 	switch {
-	case f.grouped && (f.flowing || now-p.lastAt >= closeWithin), f.role == ag.RolePrimary: // after a forced failover it can be the last copy
+	// after a forced failover it can be the last copy
+	case f.grouped && (f.flowing || now-p.lastAt >= closeWithin), f.role == ag.RolePrimary:
 		return stepRelease
 	case now-p.listedAt >= startWithin:
 		return stepLeave

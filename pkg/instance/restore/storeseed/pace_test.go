@@ -14,7 +14,11 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 	for _, c := range []struct {
 		minutes           []int
 		hopeless, closing bool
-	}{{minutes: []int{360, 200, 100, 50}, hopeless: false, closing: false}, {minutes: []int{360, 3, 3, 3, 3}, hopeless: false, closing: true}, {minutes: []int{60, 60, 70, 80}, hopeless: true, closing: false}} {
+	}{
+		{minutes: []int{360, 200, 100, 50}, hopeless: false, closing: false},
+		{minutes: []int{360, 3, 3, 3, 3}, hopeless: false, closing: true},
+		{minutes: []int{60, 60, 70, 80}, hopeless: true, closing: false},
+	} {
 		var p pace
 		now := time.Second
 		f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}

@@ -26,7 +26,8 @@ import (
 const (
 	// wantedFor is how long a copy is wanted after the last task for its database.
 	wantedFor = 3 * time.Minute
-	// lastLogWithin is how long the copies may take for the last log backup. The log of that time is sent after the database has joined.
+	// lastLogWithin is how long the copies may take for the last log backup. The log of that time is sent
+	// after the database has joined.
 	lastLogWithin = 20 * time.Second
 	// logBackupTimeout bounds the wait for a log backup, and peerTimeout a request to another instance manager.
 	logBackupTimeout = 10 * time.Minute
@@ -54,7 +55,8 @@ type Supplier struct {
 	jobs   map[string]*job
 	// joining has, by database, until when log backups wait for a copy.
 	joining map[string]time.Duration
-	// failed has the rebuilds that were left to seeding, and movedAt is when any has last made progress: they wait for each other.
+	// failed has the rebuilds that were left to seeding, and movedAt is when any has last made progress:
+	// they wait for each other.
 	failed  map[string]failure
 	movedAt time.Duration
 	// bytesToFill is the largest size that the files of running restores have had since movedAt.
@@ -72,8 +74,15 @@ type wish struct {
 
 // New returns a Supplier. A secondary restores only while Rounds runs.
 func New(server *local.Server, deps Deps) *Supplier {
-	return &Supplier{Server: server, deps: deps, wake: local.NewWake(), wishes: map[string]wish{}, jobs: map[string]*job{},
-		joining: map[string]time.Duration{}, failed: map[string]failure{}}
+	return &Supplier{
+		Server:  server,
+		deps:    deps,
+		wake:    local.NewWake(),
+		wishes:  map[string]wish{},
+		jobs:    map[string]*job{},
+		joining: map[string]time.Duration{},
+		failed:  map[string]failure{},
+	}
 }
 
 // current returns the wishes that have not expired.
@@ -123,7 +132,9 @@ func (s *Supplier) Joining(name string) bool {
 // Usable implements [agops.StoreCopies].
 func (s *Supplier) Usable(ctx context.Context, name string) bool {
 	p := s.deps.Policy()
-	if p == nil || p.Mode != backup.ModeManaged || slices.ContainsFunc(p.Excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
+	if p == nil ||
+		p.Mode != backup.ModeManaged ||
+		slices.ContainsFunc(p.Excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
 		return false
 	}
 	all, older := s.secondaries(ctx, name)
@@ -147,8 +158,9 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 	return all, older
 }
 
-// CatchUp implements [agops.StoreCopies]. When all copies have the last log backup, it takes one more, and succeeds if that
-// arrives quickly, or in a few minutes and no faster than the one before. So little log is left to send, however long the restores have taken.
+// CatchUp implements [agops.StoreCopies]. When all copies have the last log backup, it takes one more, and succeeds if
+// that arrives quickly, or in a few minutes and no faster than the one before. So little log is left to send, however
+// long the restores have taken.
 func (s *Supplier) CatchUp(ctx context.Context, name, family string) error {
 	w := s.current()[name]
 	if w.family != family {
@@ -235,7 +247,8 @@ func (s *Supplier) reaches(ctx context.Context, name, family string) (chain.LSN,
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || store.ReasonOf(err) == store.ReasonNotFound {
 		err = agops.Copying("waiting for its first full backup")
 		for _, p := range cmp.Or(s.deps.Backups(), &backup.Summary{}).Problems {
-			if (p.Database == name && p.Severity == backup.SeverityFailing) || p.Reason == backup.ReasonAwaitsEncryption {
+			if (p.Database == name && p.Severity == backup.SeverityFailing) ||
+				p.Reason == backup.ReasonAwaitsEncryption {
 				err = errors.New(p.Message)
 			}
 		}

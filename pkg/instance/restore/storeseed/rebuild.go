@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Rebuild starts to restore those of the group's databases that this server lacks, unless that has just failed. It reports
-// whether seeding must wait. The last copy allows it again.
+// Rebuild starts to restore those of the group's databases that this server lacks, unless that has just failed. It
+// reports whether seeding must wait. The last copy allows it again.
 func (s *Supplier) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
 	for _, w := range large {
 		own, err := mssql.FirstRow(c.Query(ctx, tsql.SpelledName(w.Name)))
@@ -34,7 +34,9 @@ func (s *Supplier) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedC
 		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < keepFor) {
 			continue
 		}
-		if err = s.Objects.Update(func(o *volume.Objects) { o.Rebuilds = append(without(o.Rebuilds, w.Name), w) }); err != nil {
+		if err = s.Objects.Update(func(o *volume.Objects) {
+			o.Rebuilds = append(without(o.Rebuilds, w.Name), w)
+		}); err != nil {
 			return false, err
 		}
 		s.add(w.Name, w.Family)
@@ -78,7 +80,8 @@ func (j *job) rebuilds() bool {
 	return slices.Contains(j.Objects.Get().Rebuilds, ag.WantedCopy{Name: j.name, Family: j.family})
 }
 
-// rebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only while the primary has the database.
+// rebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only
+// while the primary has the database.
 func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 	now := j.Clock.Now().Mono
 	still, fillTime := j.noteProgress(now, f)
@@ -86,9 +89,13 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.pace.closing(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
-		d, err := j.Peers.Database(ctx, j.Peer(j.View.Snapshot().Local.Primary), managerapi.DatabaseRequest{Name: j.name, Joins: why == ""})
+		d, err := j.Peers.Database(ctx, j.Peer(j.View.Snapshot().Local.Primary), managerapi.DatabaseRequest{
+			Name:  j.name,
+			Joins: why == "",
+		})
 		if why != "" && err == nil && d.Name != "" {
-			j.Log.Warn("Database cannot be restored from the backup store, and is seeded", "database", j.name, "reason", why)
+			j.Log.Warn("Database cannot be restored from the backup store, and is seeded",
+				"database", j.name, "reason", why)
 			j.mu.Lock()
 			defer j.mu.Unlock()
 			j.failed[j.name] = failure{why: why, at: now}
@@ -121,7 +128,9 @@ func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Dur
 
 // allRestored reports whether seeding would find each large database in place.
 func (j *job) allRestored() bool {
-	return !slices.ContainsFunc(j.Objects.Get().Rebuilds, func(w ag.WantedCopy) bool { return j.State(w.Name).Reached == "" })
+	return !slices.ContainsFunc(j.Objects.Get().Rebuilds, func(w ag.WantedCopy) bool {
+		return j.State(w.Name).Reached == ""
+	})
 }
 
 // endRebuild allows seeding after the last copy. That comes first, so that a crash cannot leave it out.

@@ -82,7 +82,8 @@ func (s *Supplier) State(name string) *ag.CopyState {
 		}
 	}
 	for _, n := range s.Objects.Get().Restores {
-		state.Begun = state.Begun || (n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
+		state.Begun = state.Begun ||
+			(n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
 	}
 	return &state
 }
@@ -171,7 +172,8 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 		return j.deps.Restorer.Discard(j.identity())
 	case stepJoin:
 		err = mssql.ExecGuarded(ctx, c, tsql.JoinCopy(j.Config.Group, j.name))
-		j.refused = err != nil && slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, mssql.AsError(err).Has)
+		j.refused = err != nil &&
+			slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, mssql.AsError(err).Has)
 		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.rebuilds() && j.allRestored() {
 			return false, j.allowSeeding(ctx, c) // the master of a contained group can only be seeded
 		}
@@ -184,7 +186,12 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 		j.refused = false
 		fallthrough
 	case stepRestore:
-		a := j.deps.Restorer.Ask(ag.RestoreTask{Identity: j.identity(), Name: j.name, Outcome: ag.RestoreCopy, Source: backup.Source{Database: j.name, Family: j.family}})
+		a := j.deps.Restorer.Ask(ag.RestoreTask{
+			Identity: j.identity(),
+			Name:     j.name,
+			Outcome:  ag.RestoreCopy,
+			Source:   backup.Source{Database: j.name, Family: j.family},
+		})
 		j.answer = a
 		state.Percent = a.Percent
 		if a.Error != nil {
@@ -222,7 +229,8 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 	f.grouped = own.Grouped
 	f.reached = own.Reached
 	f.flowing = f.listed && listed.Int(tsql.FlowingColumn) > 0
-	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused, !own.Reached.IsZero() && own.Reached == j.extendedFrom
+	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused,
+		!own.Reached.IsZero() && own.Reached == j.extendedFrom
 	if f.restore == ag.TaskDone && own.Exists {
 		state.Reached = own.Reached.String()
 		state.Percent = 100

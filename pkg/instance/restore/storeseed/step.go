@@ -15,20 +15,23 @@ const keepFor = time.Hour
 // facts are all that a secondary's choice rests on.
 type facts struct {
 	role ag.Role
-	// wanted is true if the primary wants the copy up to target. idle is how long it has not, or how long ago the restore failed.
+	// wanted is true if the primary wants the copy up to target. idle is how long it has not, or how long
+	// ago the restore failed.
 	wanted bool
 	target chain.LSN
 	idle   time.Duration
 	// listed is true if the group has the database.
 	listed bool
 
-	// restore is the state of the restore, and empty before it has created anything. finishedOnce is true if only logs are missing.
+	// restore is the state of the restore, and empty before it has created anything. finishedOnce is true
+	// if only logs are missing.
 	restore      ag.TaskState
 	finishedOnce bool
 	// exists, grouped and reached describe the copy. flowing is true if it receives the primary's log.
 	exists, grouped, flowing bool
 	reached                  chain.LSN
-	// stuck is true if the last attempt to apply more logs has found none. refused is true if the copy lacked log when it was to join.
+	// stuck is true if the last attempt to apply more logs has found none. refused is true if the copy
+	// lacked log when it was to join.
 	stuck, refused bool
 }
 

@@ -34,8 +34,8 @@ type File struct {
 	upload.Mark
 }
 
-// Complete reports whether the whole file is there. An error of SQL Server about an incomplete file proves nothing, and its header
-// shows only the first backup set.
+// Complete reports whether the whole file is there. An error of SQL Server about an incomplete file proves nothing, and
+// its header shows only the first backup set.
 func (f File) Complete() bool { return f.Received == f.Bytes }
 
 // Complete reports whether all files are there.
@@ -52,7 +52,8 @@ func (u *Upload) Bytes() (received, total int64) {
 	return received, total
 }
 
-// Name returns the name in the spool of Files[i]; [spool.Disk.Path] gives its path for SQL Server. Others only read the file.
+// Name returns the name in the spool of Files[i]; [spool.Disk.Path] gives its path for SQL Server. Others
+// only read the file.
 func (u *Upload) Name(i int) string { return fmt.Sprintf("%s/%d.bak", folder(u.ID), i) }
 
 func folder(id string) string { return folderPrefix + id }

@@ -15,8 +15,8 @@ import (
 // errGone means that the connection has ended, or has been silent for too long.
 var errGone = errors.New("the sender is gone")
 
-// input gives the reads of a pipe a deadline. A connection can break without the kubelet noticing, and the session must then
-// release its lock.
+// input gives the reads of a pipe a deadline. A connection can break without the kubelet noticing, and the session must
+// then release its lock.
 type input struct {
 	done <-chan struct{}
 	// full has what was read, and empty the buffers to read into. last is the buffer of rest.

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// Planner answers [upload.PathPlan], one request at a time. Callers are not authenticated, so one that knows no upload's ID causes no
-// statement and learns nothing.
+// Planner answers [upload.PathPlan], one request at a time. Callers are not authenticated, so one that knows no
+// upload's ID causes no statement and learns nothing.
 type Planner struct {
 	Disk spool.Disk
 	Plan func(ctx context.Context, u *Upload, name, database string) (backup.RestorePlan, error)

@@ -35,8 +35,8 @@ type Receiver struct {
 	Now func() time.Time
 }
 
-// Serve runs a session. It tells the sender of every failure, and returns an error only if it cannot. If the sender falls silent,
-// a read of in stays blocked, so the caller must then close in or exit.
+// Serve runs a session. It tells the sender of every failure, and returns an error only if it cannot. If the sender
+// falls silent, a read of in stays blocked, so the caller must then close in or exit.
 func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	replies := json.NewEncoder(out)
 	ctx, stop := context.WithCancel(ctx)
@@ -88,10 +88,13 @@ func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
 
 func valid(files []upload.File) bool {
 	const largest = 1 << 48
-	return len(files) > 0 && len(files) <= upload.MostFiles && !slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
+	return len(files) > 0 &&
+		len(files) <= upload.MostFiles &&
+		!slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
 }
 
-// admit finds what an earlier session has left, and checks that the rest fits beside the other uploads that are running.
+// admit finds what an earlier session has left, and checks that the rest fits beside the other uploads
+// that are running.
 func (r Receiver) admit(q upload.Request) (*transfer, error) {
 	u := &Upload{ID: q.ID, Used: r.Now()}
 	before, err := ByID(r.Disk, q.ID)
@@ -119,7 +122,8 @@ func (r Receiver) admit(q upload.Request) (*transfer, error) {
 	return &transfer{Receiver: r, upload: u, owner: q.Owner}, save(r.Disk, u)
 }
 
-// others returns what the other running uploads are still to write. It deletes an unfinished upload of other files for the same import.
+// others returns what the other running uploads are still to write. It deletes an unfinished upload of
+// other files for the same import.
 func (r Receiver) others(q upload.Request) (promised int64, _ error) {
 	all, err := matching(r.Disk, func(u *Upload) bool { return u.ID != q.ID })
 	if err != nil {
@@ -146,8 +150,9 @@ func (r Receiver) room(bytes, rest, promised int64) error {
 	space, err := r.Disk.Space()
 	if spare := space.Spare() - promised; err == nil && bytes > 0 && bytes > spare {
 		return &upload.Refusal{
-			Reason: upload.ReasonNoRoom, Message: "the files do not fit on the volume",
-			Room: &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: rest},
+			Reason:  upload.ReasonNoRoom,
+			Message: "the files do not fit on the volume",
+			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: rest},
 		}
 	}
 	return err

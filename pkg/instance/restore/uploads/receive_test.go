@@ -130,7 +130,10 @@ func TestUpload_HeadsFirstAndEachByteOnce(t *testing.T) {
 	if err := s.SendHeads(t.Context(), p.exec); err != nil {
 		t.Fatal(err)
 	}
-	if u, _ := ByID(p, s.ID); u.Owner != "" || u.Files[0].Received != upload.HeadBytes || !u.Files[1].Complete() || u.Complete() {
+	if u, _ := ByID(p, s.ID); u.Owner != "" ||
+		u.Files[0].Received != upload.HeadBytes ||
+		!u.Files[1].Complete() ||
+		u.Complete() {
 		t.Fatalf("after the heads: %+v", u)
 	}
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
@@ -149,9 +152,15 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 		between func(local, remote string) error
 		sent    int64
 	}{
-		"nothing has changed":      {between: func(string, string) error { return nil }, sent: piece},
-		"the pod has lost a part":  {between: func(_, remote string) error { return os.Truncate(remote, 5) }, sent: 3 * piece},
-		"the middle was rewritten": {between: func(local, _ string) error { return rewrite(local, piece+3) }, sent: 3 * piece},
+		"nothing has changed": {between: func(string, string) error { return nil }, sent: piece},
+		"the pod has lost a part": {
+			between: func(_, remote string) error { return os.Truncate(remote, 5) },
+			sent:    3 * piece,
+		},
+		"the middle was rewritten": {
+			between: func(local, _ string) error { return rewrite(local, piece+3) },
+			sent:    3 * piece,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -185,7 +194,9 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	s := command(t, local(t, 3*piece))
-	if err := s.Send(t.Context(), p.at(piece/2, func() error { return rewrite(s.Files[0].Path, 9) }), "uid"); !errors.Is(err, upload.ErrChanged) {
+	if err := s.Send(
+		t.Context(), p.at(piece/2, func() error { return rewrite(s.Files[0].Path, 9) }), "uid",
+	); !errors.Is(err, upload.ErrChanged) {
 		t.Errorf("got %v", err)
 	}
 	for locked(p, s.ID) {
@@ -233,10 +244,11 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 	s := command(t, dir)
 	p.wantComplete(s, s.Send(t.Context(), p.at(piece/2, func() error {
 		// The receiver reads ahead, so it may not have recorded the owner yet.
-		if err := wait.PollUntilContextTimeout(t.Context(), time.Millisecond, upload.Silence, true, func(context.Context) (bool, error) {
-			u, err := OwnedBy(p, "uid")
-			return u != nil, err
-		}); err != nil {
+		if err := wait.PollUntilContextTimeout(t.Context(), time.Millisecond, upload.Silence, true,
+			func(context.Context) (bool, error) {
+				u, err := OwnedBy(p, "uid")
+				return u != nil, err
+			}); err != nil {
 			return err
 		}
 		wantRefusal(t, command(t, dir).Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
@@ -273,7 +285,9 @@ func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 		if err := s.Send(t.Context(), p.at(piece/2, hang), "uid"); !errors.Is(err, errGone) || locked(p, s.ID) {
 			t.Errorf("the receiver ended with %v", err)
 		}
-		if err := s.Send(t.Context(), func(context.Context, io.Reader, io.Writer) error { return hang() }, "uid"); err == nil || !strings.Contains(err.Error(), "not responded") {
+		if err := s.Send(
+			t.Context(), func(context.Context, io.Reader, io.Writer) error { return hang() }, "uid",
+		); err == nil || !strings.Contains(err.Error(), "not responded") {
 			t.Errorf("the sender ended with %v", err)
 		}
 	})
@@ -313,12 +327,25 @@ func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 	s := command(t, local(t, 99))
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	asked := 0
-	planner := &Planner{Disk: p, Asked: func() { asked++ }, Plan: func(_ context.Context, u *Upload, name, database string) (backup.RestorePlan, error) {
-		return backup.RestorePlan{Database: u.Files[0].Name + name + database}, nil
-	}}
-	for id, want := range map[string]string{s.ID: `"database":"abc"`, strings.Repeat("0", 32): "expected an upload", s.ID + "/../" + folder(s.ID): "expected an upload"} {
+	planner := &Planner{
+		Disk:  p,
+		Asked: func() { asked++ },
+		Plan: func(_ context.Context, u *Upload, name, database string) (backup.RestorePlan, error) {
+			return backup.RestorePlan{Database: u.Files[0].Name + name + database}, nil
+		},
+	}
+	for id, want := range map[string]string{
+		s.ID:                         `"database":"abc"`,
+		strings.Repeat("0", 32):      "expected an upload",
+		s.ID + "/../" + folder(s.ID): "expected an upload",
+	} {
 		w := httptest.NewRecorder()
-		planner.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/?"+upload.PlanQuery{ID: id, Name: "b", Database: "c"}.Values().Encode(), nil))
+		planner.ServeHTTP(w, httptest.NewRequestWithContext(
+			t.Context(),
+			http.MethodGet,
+			"/?"+upload.PlanQuery{ID: id, Name: "b", Database: "c"}.Values().Encode(),
+			nil,
+		))
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%s: %s", id, w.Body)
 		}

@@ -32,7 +32,10 @@ func lock(disk spool.Disk, id string) (unlock func(), _ error) {
 	}
 	unlock()
 	if errors.Is(err, unix.EWOULDBLOCK) {
-		return nil, &upload.Refusal{Reason: upload.ReasonBusy, Message: "another command is sending files for this import"}
+		return nil, &upload.Refusal{
+			Reason:  upload.ReasonBusy,
+			Message: "another command is sending files for this import",
+		}
 	}
 	return nil, os.NewSyscallError("flock", err)
 }
@@ -45,7 +48,8 @@ func locked(disk spool.Disk, id string) bool {
 	return err != nil
 }
 
-// sweep deletes the uploads that were not used for a day, and each interrupted one when less than a twentieth of the volume is free.
+// sweep deletes the uploads that were not used for a day, and each interrupted one when less than a
+// twentieth of the volume is free.
 // The next round repeats what fails.
 func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 	all, _ := ids(disk)
@@ -56,7 +60,9 @@ func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 		}
 		why := "it was not used for a day"
 		if u != nil && now.Sub(u.Used) < keptFor {
-			if space, err := disk.Space(); err != nil || space.Free >= space.Total/20 || (u.Complete() && u.Owner != "") {
+			if space, err := disk.Space(); err != nil ||
+				space.Free >= space.Total/20 ||
+				(u.Complete() && u.Owner != "") {
 				continue
 			}
 			why = "the volume is nearly full"

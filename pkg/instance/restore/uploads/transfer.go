@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 )
 
-// transfer writes the pieces of a session. Meanwhile its checkpoints record what is durable, so the sender never waits for the disk
-// until the end.
+// transfer writes the pieces of a session. Meanwhile its checkpoints record what is durable, so the sender never waits
+// for the disk until the end.
 type transfer struct {
 	Receiver
 	owner string
@@ -29,7 +29,8 @@ type transfer struct {
 	saving sync.Mutex
 	upload *Upload
 
-	// mu guards written, which has the marks of the files that are ahead of the index, and failure, that of a checkpoint.
+	// mu guards written, which has the marks of the files that are ahead of the index, and failure, that
+	// of a checkpoint.
 	mu      sync.Mutex
 	written map[int]upload.Mark
 	failure error
@@ -68,7 +69,8 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	return cmp.Or(err, t.failure)
 }
 
-// start forgets what the sender does not recognize. Only then does the upload get its owner, which can begin to read it at once.
+// start forgets what the sender does not recognize. Only then does the upload get its owner, which can
+// begin to read it at once.
 func (t *transfer) start(in *bufio.Reader) ([]File, error) {
 	var s upload.Start
 	if err := readLine(in, &s); err != nil {
@@ -110,7 +112,10 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 		}
 		after := files[i].Extend(piece)
 		if after.CRC != h.CRC {
-			return &upload.Refusal{Reason: upload.ReasonDamaged, Message: "a piece of " + files[i].Name + " has a wrong checksum"}
+			return &upload.Refusal{
+				Reason:  upload.ReasonDamaged,
+				Message: "a piece of " + files[i].Name + " has a wrong checksum",
+			}
 		}
 		if err := t.room(int64(h.Bytes), total-received, 0); err != nil {
 			return err
@@ -130,12 +135,21 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	if offset == 0 {
 		flags |= os.O_CREATE | os.O_TRUNC
 	}
-	f, err := os.OpenFile(t.Disk.Path(t.upload.Name(i)), flags, 0o660) //nolint:gosec // as the other files of the volume
+	f, err := os.OpenFile(
+		t.Disk.Path(t.upload.Name(i)),
+		flags,
+		0o660,
+	) //nolint:gosec // as the other files of the volume
 	if err != nil {
 		return err
 	}
 	_, err = f.WriteAt(piece, offset)
-	_ = unix.SyncFileRange(int(f.Fd()), offset, int64(len(piece)), unix.SYNC_FILE_RANGE_WRITE) //nolint:gosec // only starts the writing early
+	_ = unix.SyncFileRange(
+		int(f.Fd()),
+		offset,
+		int64(len(piece)),
+		unix.SYNC_FILE_RANGE_WRITE,
+	) //nolint:gosec // only starts the writing early
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
@@ -145,8 +159,8 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	return t.failure
 }
 
-// checkpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded, because the kernel
-// reports a lost write only once.
+// checkpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
+// because the kernel reports a lost write only once.
 func (t *transfer) checkpoint() map[int]upload.Mark {
 	t.mu.Lock()
 	marks := t.written

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// activeFor is how long after its last byte an upload counts as running. It covers a broken connection and the next attempt.
+	// activeFor is how long after its last byte an upload counts as running. It covers a broken
+	// connection and the next attempt.
 	activeFor = 2 * upload.Silence
 	// activeEvery is the pause between two looks while an upload runs.
 	activeEvery = time.Second
@@ -32,7 +33,8 @@ func NewWatcher(disk spool.Disk) *Watcher { return &Watcher{disk: disk, wake: ma
 // Uploading reports, from memory, whether files arrive for an import that has no object yet.
 func (w *Watcher) Uploading() bool { return w.uploading.Load() }
 
-// Wake makes Rounds look now. Another process receives the files, so a request for a plan is the first sign of an upload.
+// Wake makes Rounds look now. Another process receives the files, so a request for a plan is the first
+// sign of an upload.
 func (w *Watcher) Wake() {
 	select {
 	case w.wake <- struct{}{}:
@@ -47,7 +49,8 @@ func (w *Watcher) Rounds(ctx context.Context, now func() time.Time, log *slog.Lo
 	defer tick.Stop()
 	defer again.Stop()
 	for {
-		active, _ := matching(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor }) // the next look repeats what fails
+		// the next look repeats what fails
+		active, _ := matching(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor })
 		w.uploading.Store(len(active) > 0)
 		if len(active) > 0 {
 			again.Reset(activeEvery)

@@ -16,20 +16,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// Disk is the spool. A name is relative to it and has the form "folder/file"; each user of the spool has folders of its own.
+// Disk is the spool. A name is relative to it and has the form "folder/file"; each user of the spool has
+// folders of its own.
 // An error for a file that does not exist matches [fs.ErrNotExist].
 type Disk interface {
 	// Path is the path under which SQL Server and a [Mover] find a file.
 	Path(name string) string
 	// Prepare creates a folder, unless it exists.
 	Prepare(folder string) error
-	// List returns the files and folders in a folder, in the order of their names. A folder that does not exist is empty.
+	// List returns the files and folders in a folder, in the order of their names. A folder that does not
+	// exist is empty.
 	List(folder string) ([]File, error)
 	// Read returns the content of a small file.
 	Read(name string) ([]byte, error)
 	// Write replaces a small file. The new content is durable when it returns, and so are the names of its neighbors.
 	Write(name string, content []byte) error
-	// Remove deletes a file, with what its transfer has left, or an empty folder. One that does not exist is no failure.
+	// Remove deletes a file, with what its transfer has left, or an empty folder. One that does not exist
+	// is no failure.
 	Remove(name string) error
 	// Space measures the volume.
 	Space() (Space, error)

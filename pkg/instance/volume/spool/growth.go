@@ -22,7 +22,11 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 		limit = s.MaxSize(kind)
 	}
 	gib := (size+size/10)>>30 + 1
-	o := backup.Obstacle{Reason: backup.ObstacleSpace, Message: message, Remedy: "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), fmt.Sprint(gib, "Gi"))}
+	o := backup.Obstacle{
+		Reason:  backup.ObstacleSpace,
+		Message: message,
+		Remedy:  "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), fmt.Sprint(gib, "Gi")),
+	}
 	if limit >= gib<<30 {
 		o.Volume = string(kind)
 		o.GrowsTo = size
@@ -32,14 +36,14 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 	return o
 }
 
-// Grows reports whether there are obstacles, and automatic growth removes them all. No expansion can be undone, so none is made
-// for work that something else blocks.
+// Grows reports whether there are obstacles, and automatic growth removes them all. No expansion can be undone, so none
+// is made for work that something else blocks.
 func Grows(all []backup.Obstacle) bool {
 	return len(all) > 0 && !slices.ContainsFunc(all, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
 }
 
-// AwaitGrowth asks the operator for a larger volume if [Grows] holds. It returns true when the checks are worth repeating, and false
-// if the obstacles stay. say shows an activity, or none for "".
+// AwaitGrowth asks the operator for a larger volume if [Grows] holds. It returns true when the checks are worth
+// repeating, and false if the obstacles stay. say shows an activity, or none for "".
 func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(string)) bool {
 	if !Grows(all) {
 		return false
@@ -62,7 +66,8 @@ func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(
 	for was, tick := before[kind], time.NewTicker(time.Second); err == nil; {
 		select {
 		case <-ctx.Done():
-			o.Remedy = "the volume has not grown automatically; check that its StorageClass allows expansion, and " + o.Remedy
+			o.Remedy = "the volume has not grown automatically; check that its StorageClass allows expansion, and " +
+				o.Remedy
 			return false
 		case <-tick.C:
 		}

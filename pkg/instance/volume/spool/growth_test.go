@@ -36,10 +36,13 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 				return Volumes{v1alpha1.VolumeData: c.later}, nil
 			}
 			all := append([]backup.Obstacle{s.NoSpace(v1alpha1.VolumeData, 15*gib, "no room")}, c.other...)
-			if again := s.AwaitGrowth(t.Context(), all, func(string) {}); again != c.again || time.Since(began) != c.took || s.Awaited("data") != 0 {
+			if again := s.AwaitGrowth(t.Context(), all, func(string) {}); again != c.again ||
+				time.Since(began) != c.took ||
+				s.Awaited("data") != 0 {
 				t.Errorf("%s: %t after %s", name, again, time.Since(began))
 			}
-			if remedy := all[0].Remedy; !strings.Contains(remedy, "--storage 17Gi") || strings.Contains(remedy, "has not grown") != (c.took == growthPatience) {
+			if remedy := all[0].Remedy; !strings.Contains(remedy, "--storage 17Gi") ||
+				strings.Contains(remedy, "has not grown") != (c.took == growthPatience) {
 				t.Errorf("%s: %s", name, remedy)
 			}
 		})

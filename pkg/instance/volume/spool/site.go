@@ -21,8 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Mover copies files between the spool and one store. A path comes from [Disk.Path], and a key is that of the store, so it
-// begins with the archive.
+// Mover copies files between the spool and one store. A path comes from [Disk.Path], and a key is that of the store, so
+// it begins with the archive.
 type Mover interface {
 	// Upload returns the key, size and checksum of the object, once the store has it.
 	Upload(ctx context.Context, path, key string, progress store.Progress) (chain.File, error)
@@ -94,10 +94,12 @@ type Own struct {
 // ErrNoStore means that the mode is not Managed.
 var ErrNoStore = errors.New("spec.backup names no store")
 
-// ReasonNoCredentials is the failure of [Site.Own] until the kubelet has delivered the credentials for the policy's store.
+// ReasonNoCredentials is the failure of [Site.Own] until the kubelet has delivered the credentials for
+// the policy's store.
 const ReasonNoCredentials store.Reason = "NoCredentials"
 
-// Own returns the store of the current policy, or [ErrNoStore]. It opens the store again when that or its credentials have changed.
+// Own returns the store of the current policy, or [ErrNoStore]. It opens the store again when that or its
+// credentials have changed.
 func (s *Site) Own() (Own, error) { return s.Of(s.Policy()) }
 
 // Of is [Site.Own] for a policy that the caller has just read.
@@ -138,7 +140,8 @@ func (s *Site) credentialsFor(place backup.Location) (backup.Credentials, error)
 	failure := &store.Error{
 		Reason:  ReasonNoCredentials,
 		Message: "the credentials for " + place.Host() + " have not reached the pod",
-		Remedy:  "wait two minutes for the kubelet; if the pod is older than the operator, restart it: " + s.Commands.Restart(),
+		Remedy: "wait two minutes for the kubelet; if the pod is older than the operator, restart it: " +
+			s.Commands.Restart(),
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		failure.Message = "cannot read the credentials for " + place.Host() + ": " + err.Error()
@@ -157,7 +160,10 @@ func (m mover) Upload(ctx context.Context, path, key string, progress store.Prog
 }
 
 func (m mover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
-	return m.transfer.Download(ctx, object.Key, path, transfer.Content{Bytes: object.Bytes, SHA256: object.SHA256}, progress)
+	return m.transfer.Download(ctx, object.Key, path, transfer.Content{
+		Bytes:  object.Bytes,
+		SHA256: object.SHA256,
+	}, progress)
 }
 
 // InProcess returns a remote whose files pass through the calling process, for tests.

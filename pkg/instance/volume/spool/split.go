@@ -15,14 +15,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Folders that hold notes about the server, and no backups. They stay on the data volume, and are lost together with it.
+// Folders that hold notes about the server, and no backups. They stay on the data volume, and are lost
+// together with it.
 const (
 	TermFolder     = "term"
 	RecoveryFolder = "recovery"
 )
 
-// Split is the [Disk] of a pod with a backup volume. New files go to that volume, or to the data volume while the backup volume is
-// leaving. An existing file stays where it is until it is removed, so no backup is lost or copied when the volume comes or goes.
+// Split is the [Disk] of a pod with a backup volume. New files go to that volume, or to the data volume while the
+// backup volume is leaving. An existing file stays where it is until it is removed, so no backup is lost or copied when
+// the volume comes or goes.
 type Split struct {
 	data, backup Directory
 	leaving      atomic.Bool

@@ -38,14 +38,20 @@ func TestSplit_KeepsWaitingFilesWhenTheVolumeComesAndGoes(t *testing.T) {
 	}
 
 	for name, want := range map[string]struct{ volume, text string }{
-		"out/a/1.trn": {volume: o.DataDir, text: "before"}, "out/a/2.trn": {volume: o.VolumesDir, text: "with"}, "out/a/3.trn": {volume: o.DataDir, text: "after"}, "term/last": {volume: o.DataDir, text: "note"},
+		"out/a/1.trn": {volume: o.DataDir, text: "before"},
+		"out/a/2.trn": {volume: o.VolumesDir, text: "with"},
+		"out/a/3.trn": {volume: o.DataDir, text: "after"},
+		"term/last":   {volume: o.DataDir, text: "note"},
 	} {
-		if text, err := s.Read(name); err != nil || string(text) != want.text || !strings.HasPrefix(s.Path(name), want.volume) {
+		if text, err := s.Read(name); err != nil ||
+			string(text) != want.text ||
+			!strings.HasPrefix(s.Path(name), want.volume) {
 			t.Errorf("%s is at %s with %q, %v; want %+v", name, s.Path(name), text, err, want)
 		}
 	}
 	files, err := s.List("out/a")
-	if want := []File{{Name: "1.trn", Bytes: 6}, {Name: "2.trn", Bytes: 4}, {Name: "3.trn", Bytes: 5}}; err != nil || !slices.Equal(files, want) {
+	if want := []File{{Name: "1.trn", Bytes: 6}, {Name: "2.trn", Bytes: 4}, {Name: "3.trn", Bytes: 5}}; err != nil ||
+		!slices.Equal(files, want) {
 		t.Errorf("listed %v, %v", files, err)
 	}
 	if err := s.Remove("out/a/2.trn"); err != nil {

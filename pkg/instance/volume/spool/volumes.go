@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Volumes is the space of the volumes that backups and restores use: the data volume, the log volume if there is one, and the backup
-// volume while it takes new files.
+// Volumes is the space of the volumes that backups and restores use: the data volume, the log volume if there is one,
+// and the backup volume while it takes new files.
 type Volumes map[v1alpha1.VolumeKind]Space
 
 // For returns the volume that holds the files of a kind: their own, or else the data volume.

@@ -44,8 +44,8 @@ type Observer struct {
 	Patience *Patience
 	// Slow lets a pass wait for slow views, see [Observer.Complete]. With nil their servers count as silent.
 	Slow *SlowViews
-	// Overdue is for how long a replica has owed an answer to a question that was asked outside the passes, or 0. That time
-	// counts against Timeout, up to half of it. With nil no time counts.
+	// Overdue is for how long a replica has owed an answer to a question that was asked outside the passes, or 0. That
+	// time counts against Timeout, up to half of it. With nil no time counts.
 	Overdue func(key ag.Key, replica string) time.Duration
 }
 
@@ -64,7 +64,12 @@ func (o Observer) Observe(ctx context.Context, key ag.Key, p ag.Policy, holder s
 
 func heard(l ag.Local) bool { return l.Reach != ag.ReachTimeout || l.RoleOnly() }
 
-func (o Observer) observe(ctx context.Context, key ag.Key, p ag.Policy, holder string) (ag.Snapshot, []remoteView, error) {
+func (o Observer) observe(
+	ctx context.Context,
+	key ag.Key,
+	p ag.Policy,
+	holder string,
+) (ag.Snapshot, []remoteView, error) {
 	names := make([]string, len(p.Replicas))
 	for i, r := range p.Replicas {
 		names[i] = r.Name
@@ -78,8 +83,15 @@ func (o Observer) observe(ctx context.Context, key ag.Key, p ag.Policy, holder s
 	var wait sync.WaitGroup
 	for i, r := range p.Replicas {
 		snapshot.Replicas[i] = ag.Replica{
-			Name: r.Name, Ordinal: r.Ordinal, Mode: r.Mode, Auto: r.Auto, Fenced: r.Fenced, Readable: r.Readable,
-			Pod: pods[i], Local: ag.Local{Reach: ag.ReachNoPod}, Manager: ag.Manager{Reach: ag.ReachNoPod},
+			Name:     r.Name,
+			Ordinal:  r.Ordinal,
+			Mode:     r.Mode,
+			Auto:     r.Auto,
+			Fenced:   r.Fenced,
+			Readable: r.Readable,
+			Pod:      pods[i],
+			Local:    ag.Local{Reach: ag.ReachNoPod},
+			Manager:  ag.Manager{Reach: ag.ReachNoPod},
 		}
 		if pods[i].IP == "" {
 			continue
@@ -173,7 +185,13 @@ func (o Observer) left(key ag.Key, replica string, full time.Duration) time.Dura
 
 // patiently asks within the time that this one gets; later is how it is asked once more
 // when it did not answer.
-func (o Observer) patiently(ctx context.Context, who string, left, full time.Duration, now func(context.Context, time.Duration) bool, later func(context.Context) bool) {
+func (o Observer) patiently(
+	ctx context.Context,
+	who string,
+	left, full time.Duration,
+	now func(context.Context, time.Duration) bool,
+	later func(context.Context) bool,
+) {
 	limit := o.Patience.limit(who, left)
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -232,7 +250,10 @@ func (o Observer) ask(ctx context.Context, key ag.Key, q query, r ag.Replica) ([
 	return results, err
 }
 
-var errResultSets = &ag.Error{Kind: ag.ErrUnknown, Message: "the server answered the observation with the wrong number of result sets"}
+var errResultSets = &ag.Error{
+	Kind:    ag.ErrUnknown,
+	Message: "the server answered the observation with the wrong number of result sets",
+}
 
 // addRemote gives each replica what the primary says about it: the primary that the
 // Lease names, else the only one. Two that the Lease does not name are no view.

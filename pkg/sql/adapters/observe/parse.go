@@ -61,7 +61,8 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		l.RequiredToCommit = int32(row.Int("required_to_commit"))
 		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLease {
 			l.LeaseEnabled = true
-			l.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond // FG 11 no. 5: for people, nothing is decided by it
+			// FG 11 no. 5: for people, nothing is decided by it
+			l.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond
 		}
 		if !row.Null("commit_pending_seconds") {
 			// A commit that began in this very second is pending too.
@@ -72,7 +73,10 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 	if l.Role == ag.RoleNone && hidden {
 		l.Reach = ag.ReachForbidden
 		l.Role = ag.RoleUnknown
-		l.Err = &ag.Error{Kind: ag.ErrLogin, Message: "the login may not see the availability group: it needs VIEW ANY DEFINITION"}
+		l.Err = &ag.Error{
+			Kind:    ag.ErrLogin,
+			Message: "the login may not see the availability group: it needs VIEW ANY DEFINITION",
+		}
 	}
 	if len(results) == tsql.ObserveRoleSets {
 		return l, remoteView{}
@@ -112,8 +116,11 @@ func replicas(r mssql.Result, l *ag.Local) remoteView {
 	for _, row := range r.All() {
 		server := row.Text("replica_server_name")
 		l.Configured = append(l.Configured, ag.ConfiguredReplica{
-			Server: server, Mode: mssql.Word(row, "availability_mode", ag.Modes),
-			URL: row.Text("endpoint_url"), Readable: row.Int("secondary_allow") >= allowIntent, IntentOnly: row.Int("secondary_allow") == allowIntent,
+			Server:     server,
+			Mode:       mssql.Word(row, "availability_mode", ag.Modes),
+			URL:        row.Text("endpoint_url"),
+			Readable:   row.Int("secondary_allow") >= allowIntent,
+			IntentOnly: row.Int("secondary_allow") == allowIntent,
 		})
 		if row.Bool("is_local") {
 			continue
@@ -133,10 +140,11 @@ func replicas(r mssql.Result, l *ag.Local) remoteView {
 func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 	for _, row := range r.All() {
 		d := ag.Database{
-			Name:          row.Text("database_name"),
-			State:         mssql.Word(row, "database_state", ag.DatabaseStates),
-			Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
-			Joined:        row.Bool("is_database_joined") || (row.Null("is_database_joined") && !row.Null("synchronization_state")),
+			Name:  row.Text("database_name"),
+			State: mssql.Word(row, "database_state", ag.DatabaseStates),
+			Sync:  mssql.Word(row, "synchronization_state", ag.SyncStates),
+			Joined: row.Bool("is_database_joined") ||
+				(row.Null("is_database_joined") && !row.Null("synchronization_state")),
 			FailoverReady: row.Bool("is_failover_ready"),
 			Suspended:     row.Bool("is_suspended"),
 			SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
@@ -175,7 +183,8 @@ func userDatabases(r mssql.Result, l *ag.Local) []fork {
 	for _, row := range r.All() {
 		state := mssql.Word(row, "state", ag.DatabaseStates)
 		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
-			Name: row.Text("name"), State: state,
+			Name:     row.Text("name"),
+			State:    state,
 			Full:     row.Int("recovery_model") == recoveryFull,
 			LogChain: !row.Null("next_log"),
 			Grouped:  !row.Null("replica_id"),
@@ -183,7 +192,12 @@ func userDatabases(r mssql.Result, l *ag.Local) []fork {
 			MultiUser:  !row.Null("user_access") && row.Int("user_access") == 0 && !row.Bool("is_read_only"),
 			AgeMinutes: row.Int("age_minutes"),
 		})
-		forks = append(forks, fork{name: row.Text("name"), fork: row.Text("recovery_fork"), backedUp: row.Text("next_log"), state: state})
+		forks = append(forks, fork{
+			name:     row.Text("name"),
+			fork:     row.Text("recovery_fork"),
+			backedUp: row.Text("next_log"),
+			state:    state,
+		})
 	}
 	return forks
 }
@@ -208,7 +222,8 @@ func seeding(r mssql.Result, v *remoteView) {
 			switch {
 			case state == "FAILED" && p.database != "":
 				v.remotes[i].SeedingFailed = append(v.remotes[i].SeedingFailed, p.database)
-			case row.Null("completion_time") && ((!row.Null("copied_bytes") && !follows(v.remotes[i], p.database)) || state == "CATCHUP"):
+			case row.Null("completion_time") &&
+				((!row.Null("copied_bytes") && !follows(v.remotes[i], p.database)) || state == "CATCHUP"):
 				v.remotes[i].Seeding = true
 				v.remotes[i].SeededBytes += row.Int("copied_bytes")
 				v.remotes[i].SeedingSize += row.Int("total_bytes")
@@ -217,7 +232,8 @@ func seeding(r mssql.Result, v *remoteView) {
 	}
 }
 
-// follows: the replica's copy of this database is there and gets the log. A stream of that database then goes to another replica.
+// follows: the replica's copy of this database is there and gets the log. A stream of that database then
+// goes to another replica.
 func follows(r ag.Remote, database string) bool {
 	return slices.ContainsFunc(r.Databases, func(d ag.Database) bool {
 		return d.Name == database && (d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing)

@@ -53,7 +53,13 @@ func (p *Patience) limit(name string, full time.Duration) time.Duration {
 
 // note takes down whether it answered in time, whatever the answer. ask is asking it
 // again with the full time, and tells the same.
-func (p *Patience) note(ctx context.Context, name string, answered bool, full time.Duration, ask func(context.Context) bool) {
+func (p *Patience) note(
+	ctx context.Context,
+	name string,
+	answered bool,
+	full time.Duration,
+	ask func(context.Context) bool,
+) {
 	if p == nil || (!answered && ctx.Err() != nil) {
 		return
 	}

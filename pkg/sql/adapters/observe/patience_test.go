@@ -49,7 +49,13 @@ func TestASilentReplicaHoldsUpOnePassOnly(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := &slow{fixture: &fixture{}}
-		o := observe.Observer{Cluster: s, Servers: s, Managers: s, Clock: clock.RealClock{}, Patience: observe.NewPatience(clock.RealClock{})}
+		o := observe.Observer{
+			Cluster:  s,
+			Servers:  s,
+			Managers: s,
+			Clock:    clock.RealClock{},
+			Patience: observe.NewPatience(clock.RealClock{}),
+		}
 		p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * time.Second}}
 		for i, name := range []string{"ag1-0", "ag1-1"} {
 			p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous})

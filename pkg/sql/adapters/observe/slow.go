@@ -21,7 +21,8 @@ const (
 	restarts = 3
 )
 
-// SlowViews remembers the servers that say their role at once, but need longer than a pass for the views of their databases.
+// SlowViews remembers the servers that say their role at once, but need longer than a pass for the views
+// of their databases.
 // The zero value is ready for use, and serves many groups.
 type SlowViews struct {
 	mu      sync.Mutex
@@ -58,9 +59,16 @@ func (v *SlowViews) set(pod string, s slowServer) {
 	v.servers[pod] = s
 }
 
-// read asks one server within limit, which is the time of ctx. If half of that passes and the pod is alive, it also asks for
-// the role alone. That tells a slow server from a silent one without waiting longer for either.
-func (o Observer) read(ctx context.Context, key ag.Key, group string, r ag.Replica, limit time.Duration, alive func() bool) (ag.Local, remoteView) {
+// read asks one server within limit, which is the time of ctx. If half of that passes and the pod is alive, it also
+// asks for the role alone. That tells a slow server from a silent one without waiting longer for either.
+func (o Observer) read(
+	ctx context.Context,
+	key ag.Key,
+	group string,
+	r ag.Replica,
+	limit time.Duration,
+	alive func() bool,
+) (ag.Local, remoteView) {
 	known := o.Slow.get(r.Pod.UID, o.Clock.Now())
 	if known.wait > 0 {
 		return o.roleOnly(ctx, key, group, r), remoteView{}
@@ -83,14 +91,21 @@ func (o Observer) read(ctx context.Context, key ag.Key, group string, r ag.Repli
 	return local, view
 }
 
-// roleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases for healthy ones.
+// roleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases
+// for healthy ones.
 func (o Observer) roleOnly(ctx context.Context, key ag.Key, group string, r ag.Replica) ag.Local {
 	l, _ := o.server(ctx, key, query{batch: tsql.ObserveRole(group), sets: tsql.ObserveRoleSets}, r)
 	if l.Reach != ag.ReachOK {
 		return l
 	}
-	return ag.Local{Reach: ag.ReachTimeout, Slow: &ag.RoleReading{At: l.At, Role: l.Role, Sequence: l.Sequence, CommitWait: l.CommitWait},
-		Err: &ag.Error{Kind: ag.ErrTimeout, Message: "SQL Server responds, but has not reported the state of its databases in time"}}
+	return ag.Local{
+		Reach: ag.ReachTimeout,
+		Slow:  &ag.RoleReading{At: l.At, Role: l.Role, Sequence: l.Sequence, CommitWait: l.CommitWait},
+		Err: &ag.Error{
+			Kind:    ag.ErrTimeout,
+			Message: "SQL Server responds, but has not reported the state of its databases in time",
+		},
+	}
 }
 
 // slowReading is a whole reading of a slow server.
@@ -100,9 +115,17 @@ type slowReading struct {
 	took  time.Duration
 }
 
-// Complete waits for the slow servers of a snapshot, and returns a newer one. It keeps observing the group meanwhile, and
-// stops when wanted says no. A slow reading counts only if the group was the same before and after it, and only in this pass.
-func (o Observer) Complete(ctx context.Context, key ag.Key, p ag.Policy, holder string, s ag.Snapshot, wanted func(ag.Snapshot) bool) (ag.Snapshot, error) {
+// Complete waits for the slow servers of a snapshot, and returns a newer one. It keeps observing the
+// group meanwhile, and stops when wanted says no. A slow reading counts only if the group was the same
+// before and after it, and only in this pass.
+func (o Observer) Complete(
+	ctx context.Context,
+	key ag.Key,
+	p ag.Policy,
+	holder string,
+	s ag.Snapshot,
+	wanted func(ag.Snapshot) bool,
+) (ag.Snapshot, error) {
 	waiting, cancel := context.WithTimeout(ctx, longestWait)
 	defer cancel()
 	o.Overdue = nil
@@ -124,7 +147,8 @@ func (o Observer) Complete(ctx context.Context, key ag.Key, p ag.Policy, holder 
 			if same && finished {
 				for i, x := range readings {
 					o.enter(&s.Replicas[i], &views[i], x, o.timeout(p))
-					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo // a fence precedes the reading (R10)
+					// a fence precedes the reading (R10)
+					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
 				}
 				addRemote(&s, views, holder)
 				return s, nil
@@ -136,7 +160,12 @@ func (o Observer) Complete(ctx context.Context, key ag.Key, p ag.Policy, holder 
 }
 
 // readSlowly begins to read all slow servers. The readings, by replica, may be used when done is closed.
-func (o Observer) readSlowly(ctx context.Context, key ag.Key, group string, s ag.Snapshot) (_ []slowReading, done chan struct{}, stop func()) {
+func (o Observer) readSlowly(
+	ctx context.Context,
+	key ag.Key,
+	group string,
+	s ag.Snapshot,
+) (_ []slowReading, done chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	readings, done, began := make([]slowReading, len(s.Replicas)), make(chan struct{}), o.Clock.Now()
 	var all sync.WaitGroup
@@ -178,7 +207,9 @@ func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout 
 		next.wait = min(4*x.took, longestWait)
 	}
 	o.Slow.set(r.Pod.UID, next)
-	if now := r.Local.Slow; x.local.Reach == ag.ReachOK && x.local.Role == now.Role && x.local.Sequence == now.Sequence {
+	if now := r.Local.Slow; x.local.Reach == ag.ReachOK &&
+		x.local.Role == now.Role &&
+		x.local.Sequence == now.Sequence {
 		r.Local, *view = x.local, x.view
 		r.Local.Slow = now
 		r.Local.At = now.At
@@ -186,8 +217,8 @@ func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout 
 	}
 }
 
-// unchanged compares what can prove that a primary has stopped writing, or that a replica has changed its place. Positions
-// in the log that were read before such a change may be too low.
+// unchanged compares what can prove that a primary has stopped writing, or that a replica has changed its place.
+// Positions in the log that were read before such a change may be too low.
 func unchanged(a, b ag.Replica) bool {
 	place := func(l ag.Local) ag.RoleReading {
 		if l.Slow != nil {
@@ -195,6 +226,9 @@ func unchanged(a, b ag.Replica) bool {
 		}
 		return ag.RoleReading{Role: l.Role, Sequence: l.Sequence}
 	}
-	return place(a.Local) == place(b.Local) && a.Manager.Nonce == b.Manager.Nonce && a.Manager.HasVolumeLock == b.Manager.HasVolumeLock &&
-		a.Pod.UID == b.Pod.UID && a.Pod.Container.TerminatedID == b.Pod.Container.TerminatedID
+	return place(a.Local) == place(b.Local) &&
+		a.Manager.Nonce == b.Manager.Nonce &&
+		a.Manager.HasVolumeLock == b.Manager.HasVolumeLock &&
+		a.Pod.UID == b.Pod.UID &&
+		a.Pod.Container.TerminatedID == b.Pod.Container.TerminatedID
 }

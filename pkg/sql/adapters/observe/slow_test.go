@@ -57,19 +57,59 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 		roles []ag.Role
 		last  time.Duration
 	}{
-		"heard in the first pass":     {delay: 3 * s, restarts: never, resolves: never, roles: []ag.Role{ag.RoleSecondary, ag.RoleSecondary}, last: 3 * s},
-		"the wait grows":              {delay: 90 * s, restarts: never, resolves: never, roles: []ag.Role{"", "", ag.RoleSecondary, ag.RoleSecondary}, last: 90 * s},
-		"read again after a change":   {delay: 5 * s, restarts: never, resolves: 3 * s, roles: []ag.Role{ag.RoleResolving}, last: 10 * s},
-		"the group keeps changing":    {delay: 5 * s, restarts: 4 * s, resolves: never, roles: []ag.Role{""}, last: 15 * s},
-		"a hung view is left for now": {delay: never, restarts: never, resolves: never, roles: []ag.Role{"", "", "", ""}, last: 2 * s},
+		"heard in the first pass": {
+			delay:    3 * s,
+			restarts: never,
+			resolves: never,
+			roles:    []ag.Role{ag.RoleSecondary, ag.RoleSecondary},
+			last:     3 * s,
+		},
+		"the wait grows": {
+			delay:    90 * s,
+			restarts: never,
+			resolves: never,
+			roles:    []ag.Role{"", "", ag.RoleSecondary, ag.RoleSecondary},
+			last:     90 * s,
+		},
+		"read again after a change": {
+			delay:    5 * s,
+			restarts: never,
+			resolves: 3 * s,
+			roles:    []ag.Role{ag.RoleResolving},
+			last:     10 * s,
+		},
+		"the group keeps changing": {
+			delay:    5 * s,
+			restarts: 4 * s,
+			resolves: never,
+			roles:    []ag.Role{""},
+			last:     15 * s,
+		},
+		"a hung view is left for now": {
+			delay:    never,
+			restarts: never,
+			resolves: never,
+			roles:    []ag.Role{"", "", "", ""},
+			last:     2 * s,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				server := &slowServer{delay: c.delay, restarts: c.restarts, resolves: time.Now().Add(c.resolves)}
-				o := observe.Observer{Cluster: &fixture{pods: []ag.Pod{{UID: "p", IP: "127.0.0.1"}}}, Servers: server, Managers: server,
-					Clock: clock.RealClock{}, Patience: observe.NewPatience(clock.RealClock{}), Slow: &observe.SlowViews{}}
-				p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * s}, Replicas: []ag.ReplicaPolicy{{Name: "ag1-0"}}}
+				o := observe.Observer{
+					Cluster:  &fixture{pods: []ag.Pod{{UID: "p", IP: "127.0.0.1"}}},
+					Servers:  server,
+					Managers: server,
+					Clock:    clock.RealClock{},
+					Patience: observe.NewPatience(clock.RealClock{}),
+					Slow:     &observe.SlowViews{},
+				}
+				p := ag.Policy{
+					Group:    "ag1",
+					Timing:   ag.Timing{Renew: 2 * s},
+					Replicas: []ag.ReplicaPolicy{{Name: "ag1-0"}},
+				}
 				var began time.Time
 				for i, want := range c.roles {
 					began = time.Now()

@@ -10,12 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Stable is what one replica has said, without the values that change while nothing happens: clocks, positions in the log,
-// queues and counters. A field that is added to a snapshot is compared, unless it is dropped here.
+// Stable is what one replica has said, without the values that change while nothing happens: clocks, positions in the
+// log, queues and counters. A field that is added to a snapshot is compared, unless it is dropped here.
 type Stable struct {
 	Local ag.Local
-	// Others is what a primary says about the other replicas, by name. It is nil while several are PRIMARY, because a snapshot
-	// has the view of one at most. Such a group does not rest.
+	// Others is what a primary says about the other replicas, by name. It is nil while several are PRIMARY, because a
+	// snapshot has the view of one at most. Such a group does not rest.
 	Others  map[string]ag.Remote
 	Manager ag.Manager
 }
@@ -39,8 +39,8 @@ func StableOf(s ag.Snapshot, replica string) Stable {
 	return out
 }
 
-// StableFrom returns the stable part of a server's answer to [tsql.Observe] and of its manager's status. It is for the manager,
-// which counts a change whenever this differs.
+// StableFrom returns the stable part of a server's answer to [tsql.Observe] and of its manager's status. It is for the
+// manager, which counts a change whenever this differs.
 func StableFrom(results []mssql.Result, replica string, m ag.Manager) (Stable, error) {
 	if len(results) != tsql.ObserveSets {
 		return Stable{}, errResultSets
@@ -70,7 +70,8 @@ func flag(set bool) time.Duration {
 func stableLocal(l ag.Local) ag.Local {
 	l.At = time.Time{}
 	l.LockWait = 0
-	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = flag(l.LeaseRemaining > 0), flag(l.CommitPendingFor > 0), flag(l.CommitWait >= slowCommit)
+	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = flag(l.LeaseRemaining > 0), flag(l.CommitPendingFor > 0),
+		flag(l.CommitWait >= slowCommit)
 	l.Databases = stableCopies(l.Databases)
 	l.UserDatabases = slices.Clone(l.UserDatabases)
 	for i := range l.UserDatabases {
@@ -148,7 +149,11 @@ func stableManager(m ag.Manager) ag.Manager {
 	}
 	m.Volumes = slices.Clone(m.Volumes)
 	for i, v := range m.Volumes {
-		m.Volumes[i] = ag.VolumeUse{Kind: v.Kind, UsedBytes: int64(v.Percent()) / volumeStep, AwaitedBytes: min(v.AwaitedBytes, 1)}
+		m.Volumes[i] = ag.VolumeUse{
+			Kind:         v.Kind,
+			UsedBytes:    int64(v.Percent()) / volumeStep,
+			AwaitedBytes: min(v.AwaitedBytes, 1),
+		}
 	}
 	return m
 }

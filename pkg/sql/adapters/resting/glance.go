@@ -10,7 +10,8 @@ import (
 
 // watch glances at one replica until it has a cause to wake the group, or the next pass has ended.
 func (w *Watcher) watch(ctx context.Context, g *group, r *ag.Replica) {
-	// The least time from one glance to the next keeps a manager that does not hold its answer from being asked without pause.
+	// The least time from one glance to the next keeps a manager that does not hold its answer from being
+	// asked without pause.
 	glance := w.await
 	least := ag.GlanceHold / 2
 	pause := time.Duration(0)
@@ -52,15 +53,20 @@ func (w *Watcher) sleep(ctx context.Context, g *group, d time.Duration) bool {
 	}
 }
 
-// ask begins a question whose answer is due after hold. The glance waits for half of the time that a pass gives a replica, and
-// the pass that it starts waits for the other half.
-func (w *Watcher) ask(ctx context.Context, g *group, replica string, hold time.Duration) (context.Context, context.CancelFunc) {
+// ask begins a question whose answer is due after hold. The glance waits for half of the time that a pass gives a
+// replica, and the pass that it starts waits for the other half.
+func (w *Watcher) ask(
+	ctx context.Context,
+	g *group,
+	replica string,
+	hold time.Duration,
+) (context.Context, context.CancelFunc) {
 	w.expect(g, replica, w.o.Clock.Now().Add(hold))
 	return context.WithTimeout(ctx, hold+observe.Timeout(g.policy)/2)
 }
 
-// unanswered is the cause after an error. The replica still owes its answer in either case: a connection can time out just before
-// its context does.
+// unanswered is the cause after an error. The replica still owes its answer in either case: a connection can time out
+// just before its context does.
 func unanswered(ctx context.Context) Cause {
 	if ctx.Err() != nil {
 		return Silent

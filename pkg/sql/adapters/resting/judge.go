@@ -29,8 +29,8 @@ func LeaseOverdue(renew time.Duration) time.Duration { return renew + time.Secon
 
 // Judge chooses whether a group may rest after this pass, and for how long. It is pure.
 //
-// A group rests only if nothing can become due by time alone, or by a value that glances do not compare. The rest is up to a
-// tenth shorter than interval, by the group's UID, so that the passes of a fleet spread out.
+// A group rests only if nothing can become due by time alone, or by a value that glances do not compare. The rest is up
+// to a tenth shorter than interval, by the group's UID, so that the passes of a fleet spread out.
 func Judge(r *agops.Report, interval time.Duration) Verdict {
 	if interval <= awakeInterval {
 		return Verdict{Why: "resting is turned off"}
@@ -120,8 +120,8 @@ func inMemory(r *agops.Report) string {
 	return ""
 }
 
-// inPrimary covers the switchovers that the operator begins by itself. Whether a target is ready for one can depend on its
-// queues, which glances do not compare.
+// inPrimary covers the switchovers that the operator begins by itself. Whether a target is ready for one can depend on
+// its queues, which glances do not compare.
 func inPrimary(r *agops.Report) string {
 	p := r.Snapshot.Find(r.Pass().Holder())
 	switch pol := &r.Policy; {
@@ -129,7 +129,11 @@ func inPrimary(r *agops.Report) string {
 		return "there is no primary"
 	case p.Pod.NodeDraining:
 		return "the node of the primary is being drained"
-	case pol.External && pol.AutoFailover && len(pol.Preferred) > 0 && pol.Preferred[0] != p.Name && r.Decision.Wait == nil:
+	case pol.External &&
+		pol.AutoFailover &&
+		len(pol.Preferred) > 0 &&
+		pol.Preferred[0] != p.Name &&
+		r.Decision.Wait == nil:
 		return pol.Preferred[0] + " is the preferred primary"
 	}
 	return ""
@@ -195,7 +199,10 @@ func inSecondary(x, primary *ag.Replica) string {
 	synchronous := x.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
 	for _, d := range x.Remote.Databases {
 		// Some versions of SQL Server show no state of a copy.
-		if d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncUnknown && (synchronous || d.Sync != ag.SyncSynchronizing)) {
+		if d.Suspended ||
+			(d.Sync != ag.SyncSynchronized &&
+				d.Sync != ag.SyncUnknown &&
+				(synchronous || d.Sync != ag.SyncSynchronizing)) {
 			return "has not caught up with database " + d.Name
 		}
 	}

@@ -14,21 +14,32 @@ import (
 // healthy is the report of a pass over a healthy group of two.
 func healthy() *agops.Report {
 	r := &agops.Report{
-		Key: ag.Key{Namespace: "ns", Name: "ag1"}, Now: time.Unix(1000, 0), Next: 2 * time.Second, Setup: agops.SetupReport{Done: true},
+		Key:   ag.Key{Namespace: "ns", Name: "ag1"},
+		Now:   time.Unix(1000, 0),
+		Next:  2 * time.Second,
+		Setup: agops.SetupReport{Done: true},
 		Policy: ag.Policy{
-			UID: "uid", External: true, AutoFailover: true, Timing: ag.Timing{Renew: 2 * time.Second, A: 10 * time.Second},
-			Replicas: []ag.ReplicaPolicy{{Name: "ag1-0"}, {Name: "ag1-1"}},
+			UID:          "uid",
+			External:     true,
+			AutoFailover: true,
+			Timing:       ag.Timing{Renew: 2 * time.Second, A: 10 * time.Second},
+			Replicas:     []ag.ReplicaPolicy{{Name: "ag1-0"}, {Name: "ag1-1"}},
 		},
 		Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}},
 	}
 	for i, role := range []ag.Role{ag.RolePrimary, ag.RoleSecondary} {
 		r.Snapshot.Replicas = append(r.Snapshot.Replicas, ag.Replica{
-			Name: "ag1-" + strconv.Itoa(i), Mode: ag.ModeSynchronous, Pod: ag.Pod{Exists: true, Ready: true, RoleLabel: role},
+			Name:    "ag1-" + strconv.Itoa(i),
+			Mode:    ag.ModeSynchronous,
+			Pod:     ag.Pod{Exists: true, Ready: true, RoleLabel: role},
 			Local:   ag.Local{Reach: ag.ReachOK, Role: role},
 			Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "run", Change: 7, StartedAgo: time.Hour, LastFailsafeAgo: -1},
 		})
 	}
-	r.Snapshot.Replicas[1].Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}}}
+	r.Snapshot.Replicas[1].Remote = &ag.Remote{
+		Connected: true,
+		Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}},
+	}
 	return r
 }
 
@@ -51,12 +62,18 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "work to do", change: func(r *report, _ *replica) { r.Events = []ag.Event{{}} }},
 		{why: "work to do", change: func(r *report, _ *replica) { r.Next = time.Second }},
 		{why: "a block", change: func(r *report, _ *replica) { r.Decision.Blocks = []ag.Block{{Message: "a block"}} }},
-		{why: "a finding", change: func(r *report, _ *replica) { r.Decision.Findings = []ag.Finding{{Message: "a finding"}} }},
+		{
+			why:    "a finding",
+			change: func(r *report, _ *replica) { r.Decision.Findings = []ag.Finding{{Message: "a finding"}} },
+		},
 		{why: "setup", change: func(r *report, _ *replica) { r.Setup.Done = false }},
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Pending = []string{"ag1-1"} }},
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Doing = "dropping" }},
 		{why: "waiting for secondaries", change: func(r *report, _ *replica) { r.Decision.Watch.SlowCommits = 1 }},
-		{why: "a doubt", change: func(r *report, _ *replica) { r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"} }},
+		{
+			why:    "a doubt",
+			change: func(r *report, _ *replica) { r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"} },
+		},
 		{why: "in progress", change: func(r *report, _ *replica) { r.Authority.Operation = &ag.Operation{} }},
 		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.Unfenced = []ag.Grant{{}} }},
 		{why: "does not follow", change: func(_ *report, x *replica) { x.Local.Role = ag.RolePrimary }},
@@ -64,7 +81,10 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.ByHand = []ag.ByHand{{}} }},
 		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.MaybePrimary = []string{"ag1-1"} }},
 		{why: "since a role change", change: func(r *report, _ *replica) { r.Authority.Stale = []string{"ag1-1"} }},
-		{why: "since a role change", change: func(r *report, _ *replica) { r.Authority.Notes = &ag.Notes{Unchecked: []string{"ag1-1"}} }},
+		{
+			why:    "since a role change",
+			change: func(r *report, _ *replica) { r.Authority.Notes = &ag.Notes{Unchecked: []string{"ag1-1"}} },
+		},
 		{why: "not renewed", change: func(r *report, _ *replica) { r.Decision.Watch.Reads.Last = 3 * time.Second }},
 		{why: "suspected", change: func(r *report, _ *replica) { r.Memory.PrimaryFailure = &ag.Failure{} }},
 		{why: "suspected", change: func(r *report, _ *replica) { r.Decision.Watch.CommitsWait = 1 }},
@@ -72,7 +92,12 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "request", change: func(r *report, _ *replica) { r.Decision.Watch.Request.ID = "1" }},
 		{why: "drained", change: func(r *report, _ *replica) { r.Snapshot.Replicas[0].Pod.NodeDraining = true }},
 		{why: "preferred", change: func(r *report, _ *replica) { r.Policy.Preferred = []string{"ag1-1", "ag1-0"} }},
-		{why: "waiting for it", change: func(r *report, _ *replica) { r.Decision.Wait = &ag.Wait{Until: r.Now.Add(2 * time.Second), For: "it"} }},
+		{
+			why: "waiting for it",
+			change: func(r *report, _ *replica) {
+				r.Decision.Wait = &ag.Wait{Until: r.Now.Add(2 * time.Second), For: "it"}
+			},
+		},
 		{why: "fenced", change: func(_ *report, x *replica) { x.Fenced = true }},
 		{why: "not ready", change: func(_ *report, x *replica) { x.Pod.Terminating = true }},
 		{why: "volume", change: func(_ *report, x *replica) { x.Pod.VolumeLoss = "lost" }},
@@ -80,12 +105,18 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "configuration", change: func(_ *report, x *replica) { x.Local.CommitPendingFor = 1 }},
 		{why: "instance manager", change: func(_ *report, x *replica) { x.Manager.Reach = ag.ReachRefused }},
 		{why: "stopping", change: func(_ *report, x *replica) { x.Manager.Suspended = []string{"app"} }},
-		{why: "health check", change: func(_ *report, x *replica) { x.Manager.Diagnostics = &ag.Diagnostics{Failures: 1} }},
+		{
+			why:    "health check",
+			change: func(_ *report, x *replica) { x.Manager.Diagnostics = &ag.Diagnostics{Failures: 1} },
+		},
 		{why: "API server", change: func(_ *report, x *replica) { x.Manager.LastFailsafeAgo = time.Second }},
 		{why: "restoring", change: func(_ *report, x *replica) { x.Manager.Restores.Running = []string{"app"} }},
 		{why: "does not follow", change: func(_ *report, x *replica) { x.Remote.Seeding = true }},
 		{why: "does not follow", change: func(_ *report, x *replica) { x.Remote = nil }},
-		{why: "database app", change: func(_ *report, x *replica) { x.Remote.Databases[0].Sync = ag.SyncSynchronizing }},
+		{
+			why:    "database app",
+			change: func(_ *report, x *replica) { x.Remote.Databases[0].Sync = ag.SyncSynchronizing },
+		},
 	} {
 		r := healthy()
 		tt.change(r, &r.Snapshot.Replicas[1])

@@ -46,8 +46,8 @@ type Options struct {
 	Clock    clock.Clock
 	// Go runs the glances at one replica in a goroutine of their own. The context ends with the process.
 	Go func(glances func(context.Context))
-	// Wake must start a pass of the group soon, or another one after the pass in progress. It must not block. It is called at
-	// most once for each rest. With nil, no group rests.
+	// Wake must start a pass of the group soon, or another one after the pass in progress. It must not block. It is
+	// called at most once for each rest. With nil, no group rests.
 	Wake func(ag.Key, Cause)
 	// BySQL ignores the managers' numbers, so that every glance reads the server. It is for measurements.
 	BySQL bool
@@ -55,8 +55,8 @@ type Options struct {
 	Glanced func(bySQL bool)
 }
 
-// restless is how long a group stays awake if a glance has ended its rest within that time. Otherwise a glance that always
-// fails would cause more passes than a group gets that never rests.
+// restless is how long a group stays awake if a glance has ended its rest within that time. Otherwise a glance that
+// always fails would cause more passes than a group gets that never rests.
 const restless = 10 * time.Second
 
 // Watcher knows which groups rest, and glances at their replicas. After every pass of a group, its caller calls either
@@ -93,11 +93,11 @@ func New(o Options) *Watcher {
 	return &Watcher{o: o, groups: map[ag.Key]*group{}}
 }
 
-// Passed takes the report of a pass that has succeeded, and returns whether the group now rests. If so, glances run until the
-// next call for the group, and the caller owes it a pass after [Verdict.For]. An earlier pass does no harm.
+// Passed takes the report of a pass that has succeeded, and returns whether the group now rests. If so, glances run
+// until the next call for the group, and the caller owes it a pass after [Verdict.For]. An earlier pass does no harm.
 //
-// A group rests only after two passes in a row that saw the same. A pass asks server and manager at the same time, so the number
-// of a single pass may already count a change that its snapshot lacks.
+// A group rests only after two passes in a row that saw the same. A pass asks server and manager at the same time, so
+// the number of a single pass may already count a change that its snapshot lacks.
 func (w *Watcher) Passed(r *agops.Report) Verdict {
 	v := Judge(r, w.o.Interval)
 	if v.For == 0 {
@@ -105,8 +105,12 @@ func (w *Watcher) Passed(r *agops.Report) Verdict {
 		return v
 	}
 	g := &group{
-		key: r.Key, policy: r.Policy, snapshot: r.Snapshot,
-		seen: map[string]observe.Stable{}, due: map[string]time.Time{}, over: make(chan struct{}),
+		key:      r.Key,
+		policy:   r.Policy,
+		snapshot: r.Snapshot,
+		seen:     map[string]observe.Stable{},
+		due:      map[string]time.Time{},
+		over:     make(chan struct{}),
 	}
 	for i := range r.Snapshot.Replicas {
 		name := r.Snapshot.Replicas[i].Name
@@ -121,7 +125,8 @@ func (w *Watcher) Passed(r *agops.Report) Verdict {
 	return v
 }
 
-// replace puts the state of a pass in the place of that of the pass before. It returns why the group does not rest yet, or "".
+// replace puts the state of a pass in the place of that of the pass before. It returns why the group does
+// not rest yet, or "".
 func (w *Watcher) replace(g *group) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -144,11 +149,14 @@ func (w *Watcher) replace(g *group) string {
 // sameAs reports whether two passes have seen the same states and numbers.
 func (g *group) sameAs(o *group) bool {
 	return maps.EqualFunc(g.seen, o.seen, observe.Stable.Equal) &&
-		slices.EqualFunc(g.snapshot.Replicas, o.snapshot.Replicas, func(a, b ag.Replica) bool { return a.Manager.Change == b.Manager.Change })
+		slices.EqualFunc(g.snapshot.Replicas, o.snapshot.Replicas, func(a, b ag.Replica) bool {
+			return a.Manager.Change == b.Manager.Change
+		})
 }
 
-// Stop ends the rest of a group and forgets it: after a pass that has failed, when the caller has a reason of its own to keep
-// the group awake, and when the group is deleted. A glance in progress is left to end, so that its connection stays usable.
+// Stop ends the rest of a group and forgets it: after a pass that has failed, when the caller has a
+// reason of its own to keep the group awake, and when the group is deleted. A glance in progress is left
+// to end, so that its connection stays usable.
 func (w *Watcher) Stop(key ag.Key) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -179,8 +187,9 @@ func (w *Watcher) Count() int {
 	return n
 }
 
-// Overdue is for how long a replica has owed the answer to a glance, or 0. It is for [observe.Observer]: the pass asks the
-// replica itself, but its wait does not begin from zero, so it ends when that of a group that never rests would have.
+// Overdue is for how long a replica has owed the answer to a glance, or 0. It is for [observe.Observer]:
+// the pass asks the replica itself, but its wait does not begin from zero, so it ends when that of a
+// group that never rests would have.
 func (w *Watcher) Overdue(key ag.Key, replica string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()

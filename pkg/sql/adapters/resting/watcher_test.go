@@ -36,8 +36,11 @@ func newScene(t *testing.T) *scene {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	s.Watcher = resting.New(resting.Options{
-		Interval: time.Minute, Reader: s, Managers: s, Clock: clock.RealClock{},
-		Go: func(f func(context.Context)) { running.Go(func() { f(t.Context()) }) },
+		Interval: time.Minute,
+		Reader:   s,
+		Managers: s,
+		Clock:    clock.RealClock{},
+		Go:       func(f func(context.Context)) { running.Go(func() { f(t.Context()) }) },
 		Wake: func(_ ag.Key, c resting.Cause) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -94,15 +97,45 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 		// after is when the group is woken, and overdue what the pass then counts against the replica's time.
 		after, overdue time.Duration
 	}{
-		"another number": {answer: func(_ context.Context, g glance) (glance, error) { g.Change++; return g, nil }, cause: resting.Changed, after: 0, overdue: 0},
-		"another run":    {answer: func(_ context.Context, g glance) (glance, error) { g.Nonce = "next"; return g, nil }, cause: resting.Changed, after: 0, overdue: 0},
-		"closed":         {answer: func(context.Context, glance) (glance, error) { return glance{}, errors.New("EOF") }, cause: resting.Failed, after: 0, overdue: 0},
-		"no answer":      {answer: func(ctx context.Context, g glance) (glance, error) { <-ctx.Done(); return g, ctx.Err() }, cause: resting.Silent, after: 2950 * ms, overdue: 950 * ms},
-		"late error": {answer: func(_ context.Context, g glance) (glance, error) {
-			time.Sleep(2900 * ms)
-			return g, errors.New("i/o timeout")
-		}, cause: resting.Failed, after: 2900 * ms, overdue: 900 * ms},
-		"old reading": {answer: func(_ context.Context, g glance) (glance, error) { g.MeasuredAgo = 2950 * ms; return g, nil }, cause: resting.Silent, after: 0, overdue: 950 * ms},
+		"another number": {
+			answer:  func(_ context.Context, g glance) (glance, error) { g.Change++; return g, nil },
+			cause:   resting.Changed,
+			after:   0,
+			overdue: 0,
+		},
+		"another run": {
+			answer:  func(_ context.Context, g glance) (glance, error) { g.Nonce = "next"; return g, nil },
+			cause:   resting.Changed,
+			after:   0,
+			overdue: 0,
+		},
+		"closed": {
+			answer:  func(context.Context, glance) (glance, error) { return glance{}, errors.New("EOF") },
+			cause:   resting.Failed,
+			after:   0,
+			overdue: 0,
+		},
+		"no answer": {
+			answer:  func(ctx context.Context, g glance) (glance, error) { <-ctx.Done(); return g, ctx.Err() },
+			cause:   resting.Silent,
+			after:   2950 * ms,
+			overdue: 950 * ms,
+		},
+		"late error": {
+			answer: func(_ context.Context, g glance) (glance, error) {
+				time.Sleep(2900 * ms)
+				return g, errors.New("i/o timeout")
+			},
+			cause:   resting.Failed,
+			after:   2900 * ms,
+			overdue: 900 * ms,
+		},
+		"old reading": {
+			answer:  func(_ context.Context, g glance) (glance, error) { g.MeasuredAgo = 2950 * ms; return g, nil },
+			cause:   resting.Silent,
+			after:   0,
+			overdue: 950 * ms,
+		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScene(t)
@@ -111,7 +144,9 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 			s.glance = tt.answer
 			s.rests(t, r)
 			time.Sleep(tt.after)
-			if _, causes, at := s.seen(); !slices.Equal(causes, []resting.Cause{tt.cause}) || at.Sub(began) != tt.after || s.Resting(r.Key) {
+			if _, causes, at := s.seen(); !slices.Equal(causes, []resting.Cause{tt.cause}) ||
+				at.Sub(began) != tt.after ||
+				s.Resting(r.Key) {
 				t.Errorf("%s: woken by %v after %s", name, causes, at.Sub(began))
 			}
 			if got, other := s.Overdue(r.Key, "ag1-1"), s.Overdue(r.Key, "ag1-0"); got != tt.overdue || other != 0 {
@@ -139,7 +174,8 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 			r.Snapshot.Replicas[1].Manager.Change = 0
 			s.rests(t, r)
 			time.Sleep(2950 * ms)
-			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") || (cause != "" && !slices.Equal(causes, []resting.Cause{cause})) {
+			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") ||
+				(cause != "" && !slices.Equal(causes, []resting.Cause{cause})) {
 				t.Errorf("woken by %v, want %q", causes, cause)
 			}
 		})
@@ -151,7 +187,8 @@ func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t)
 		r := healthy()
-		s.glance = func(_ context.Context, g ag.Glance) (ag.Glance, error) { return g, nil } // it does not hold its answer
+		// it does not hold its answer
+		s.glance = func(_ context.Context, g ag.Glance) (ag.Glance, error) { return g, nil }
 		s.rests(t, r)
 		time.Sleep(9500 * ms)
 		if v := s.Passed(r); v.For == 0 || s.Count() != 1 {

@@ -9,7 +9,13 @@ import (
 
 func certificatesOf(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
 	for _, c := range in {
-		need := ag.CertificateNeed{Thumbprint: c.Thumbprint, Database: c.Database, Others: slices.Clone(c.Others), Grouped: c.Grouped, Unused: c.Unused}
+		need := ag.CertificateNeed{
+			Thumbprint: c.Thumbprint,
+			Database:   c.Database,
+			Others:     slices.Clone(c.Others),
+			Grouped:    c.Grouped,
+			Unused:     c.Unused,
+		}
 		out = append(out, ag.Certificate{CertificateNeed: need, Holders: slices.Clone(c.Holders), Error: c.Error})
 	}
 	return out
@@ -18,7 +24,15 @@ func certificatesOf(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
 // CertificateStatuses returns the certificates as the status has them.
 func CertificateStatuses(in ag.Certificates) (out []v1alpha1.EncryptionCertificate) {
 	for _, c := range in {
-		out = append(out, v1alpha1.EncryptionCertificate{Thumbprint: c.Thumbprint, Database: c.Database, Others: slices.Clone(c.Others), Grouped: c.Grouped, Unused: c.Unused, Holders: slices.Clone(c.Holders), Error: c.Error})
+		out = append(out, v1alpha1.EncryptionCertificate{
+			Thumbprint: c.Thumbprint,
+			Database:   c.Database,
+			Others:     slices.Clone(c.Others),
+			Grouped:    c.Grouped,
+			Unused:     c.Unused,
+			Holders:    slices.Clone(c.Holders),
+			Error:      c.Error,
+		})
 	}
 	return out
 }

@@ -21,7 +21,8 @@ func TestDatabaseObjects_AreThoseOfTheGroup(t *testing.T) {
 		return d
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(
-		of("data", "orders", "demo", ""), of("data", "crm", "demo", "Crm 1"), of("data", "other", "test", ""), of("prod", "billing", "demo", "")).Build()
+		of("data", "orders", "demo", ""), of("data", "crm", "demo", "Crm 1"), of("data", "other", "test", ""),
+		of("prod", "billing", "demo", "")).Build()
 	got, err := state.DatabaseObjects{Reader: c}.DatabaseObjects(t.Context(), ag.Key{Namespace: "data", Name: "demo"})
 	slices.Sort(got)
 	if err != nil || !slices.Equal(got, []string{"Crm 1", "orders"}) {

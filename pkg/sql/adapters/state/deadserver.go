@@ -18,7 +18,10 @@ const (
 // server that went silent after five seconds, and connect again. It is to be called before
 // the first client is made. What the environment says already stands.
 func NoticeDeadAPIServer() error {
-	for name, value := range map[string]string{"HTTP2_READ_IDLE_TIMEOUT_SECONDS": idleSeconds, "HTTP2_PING_TIMEOUT_SECONDS": pingSeconds} {
+	for name, value := range map[string]string{
+		"HTTP2_READ_IDLE_TIMEOUT_SECONDS": idleSeconds,
+		"HTTP2_PING_TIMEOUT_SECONDS":      pingSeconds,
+	} {
 		if os.Getenv(name) != "" {
 			continue
 		}

@@ -76,7 +76,9 @@ func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 	if err := state.NoticeDeadAPIServer(); err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "{}") }))
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "{}")
+	}))
 	server.EnableHTTP2 = true
 	server.StartTLS()
 	defer server.Close()
@@ -89,8 +91,9 @@ func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 	go board.serve()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	client, err := rest.UnversionedRESTClientFor(&rest.Config{
-		Host: "https://" + l.Addr().String(), TLSClientConfig: rest.TLSClientConfig{CAData: ca, ServerName: "example.com"},
-		ContentConfig: rest.ContentConfig{NegotiatedSerializer: clientgoscheme.Codecs.WithoutConversion()},
+		Host:            "https://" + l.Addr().String(),
+		TLSClientConfig: rest.TLSClientConfig{CAData: ca, ServerName: "example.com"},
+		ContentConfig:   rest.ContentConfig{NegotiatedSerializer: clientgoscheme.Codecs.WithoutConversion()},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,10 +9,15 @@ import (
 func TestDraining(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]bool{
-		"ToBeDeletedByClusterAutoscaler": true, "karpenter.sh/disrupted": true,
-		"DeletionCandidateOfClusterAutoscaler": false, corev1.TaintNodeNotReady: false, "dedicated": false,
+		"ToBeDeletedByClusterAutoscaler":       true,
+		"karpenter.sh/disrupted":               true,
+		"DeletionCandidateOfClusterAutoscaler": false,
+		corev1.TaintNodeNotReady:               false,
+		"dedicated":                            false,
 	} {
-		if got := nodeOf(&corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key}}}}).Draining; got != want {
+		if got := nodeOf(&corev1.Node{
+			Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key}}},
+		}).Draining; got != want {
 			t.Errorf("taint %s: draining is %t", key, got)
 		}
 	}

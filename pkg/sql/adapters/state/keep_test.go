@@ -169,7 +169,12 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 			rt.Fatal(err)
 		}
 		if gone := missing(got.Annotations[state.AnnotationAuthority], all); len(gone) > 0 {
-			rt.Errorf("vanished: %v of\n%s\nnow\n%s", gone, l.Annotations[state.AnnotationAuthority], got.Annotations[state.AnnotationAuthority])
+			rt.Errorf(
+				"vanished: %v of\n%s\nnow\n%s",
+				gone,
+				l.Annotations[state.AnnotationAuthority],
+				got.Annotations[state.AnnotationAuthority],
+			)
 		}
 		for _, name := range []string{state.AnnotationNotes, "example.com/other"} {
 			if got.Annotations[name] != l.Annotations[name] {
@@ -206,7 +211,8 @@ func TestASwapForgetsWhatIsGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	var record map[string]json.RawMessage
-	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &record); err != nil || record["later"] != nil {
+	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &record); err != nil ||
+		record["later"] != nil {
 		t.Errorf("facts about another resource are left, %v: %s", err, l.Annotations[state.AnnotationAuthority])
 	}
 }
@@ -296,7 +302,10 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 	if err := json.Unmarshal(text, &got); err != nil {
 		t.Fatal(err)
 	}
-	if x := state.Memory(&got); len(x.Recoveries) != 3 || len(x.History) != 3 || x.HandledRequest != "" || x.Blocks[1].Message != "other" {
+	if x := state.Memory(&got); len(x.Recoveries) != 3 ||
+		len(x.History) != 3 ||
+		x.HandledRequest != "" ||
+		x.Blocks[1].Message != "other" {
 		t.Errorf("read back %+v", x)
 	}
 	if err := s.Save(ctx, owner.Key, state.Memory(&status), next); !errors.Is(err, agops.ErrChanged) {

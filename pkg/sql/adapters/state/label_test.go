@@ -40,8 +40,16 @@ func TestALabelDoesNotRestOnAnOldCache(t *testing.T) {
 		kube state.Kube
 		ok   bool
 	}{
-		{name: "with a reader past the cache it is set", kube: state.Kube{Client: writesTo{Client: stale, to: api}, Reader: api}, ok: true},
-		{name: "with the cache alone it is refused", kube: state.Kube{Client: writesTo{Client: stale, to: api}}, ok: false},
+		{
+			name: "with a reader past the cache it is set",
+			kube: state.Kube{Client: writesTo{Client: stale, to: api}, Reader: api},
+			ok:   true,
+		},
+		{
+			name: "with the cache alone it is refused",
+			kube: state.Kube{Client: writesTo{Client: stale, to: api}},
+			ok:   false,
+		},
 	} {
 		err := c.kube.SetRole(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, "ag1-1", "u1", ag.RolePrimary, false)
 		if (err == nil) != c.ok {

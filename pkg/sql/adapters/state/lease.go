@@ -72,10 +72,12 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 		return none, fmt.Sprintf("Lease %s belongs to another availability group resource (UID %s)", l.Name, a.AGUID)
 	}
 	if got := deref(l.Spec.HolderIdentity); got != a.Holder.Identity() {
-		return none, fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)", l.Name, got, a.Holder.Identity())
+		return none, fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)",
+			l.Name, got, a.Holder.Identity())
 	}
 	if got := deref(l.Spec.LeaseTransitions); got != transitions(a.Epoch) {
-		return none, fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)", l.Name, got, a.Epoch)
+		return none, fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)",
+			l.Name, got, a.Epoch)
 	}
 	if op := a.Operation; op != nil && op.Phase == phaseAborting {
 		op.Phase = ag.PhaseFencing
@@ -140,7 +142,8 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 	if err != nil {
 		return fmt.Errorf("encode the authority: %w", err)
 	}
-	sameGrant := deref(l.Spec.HolderIdentity) == a.Holder.Identity() && deref(l.Spec.LeaseTransitions) == transitions(a.Epoch)
+	sameGrant := deref(l.Spec.HolderIdentity) == a.Holder.Identity() &&
+		deref(l.Spec.LeaseTransitions) == transitions(a.Epoch)
 	if l.Annotations == nil {
 		l.Annotations = map[string]string{}
 	}

@@ -18,8 +18,8 @@ var disruptions = map[string]string{
 	corev1.PodReasonTerminationByKubelet:  "its node is short of resources or shuts down",
 }
 
-// endedBy says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the user who deletes a pod
-// only in its audit log.
+// endedBy says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the user who
+// deletes a pod only in its audit log.
 func endedBy(p *corev1.Pod) string {
 	if p.DeletionTimestamp == nil {
 		return ""

@@ -20,10 +20,24 @@ func TestPodOf_SaysWhoEndedThePod(t *testing.T) {
 		{reason: "EvictionByEvictionAPI", status: corev1.ConditionTrue, note: "", says: "evicted it"},
 		{reason: "PreemptionByScheduler", status: corev1.ConditionTrue, note: "", says: "preempted"},
 		{reason: "SomethingNew", status: corev1.ConditionTrue, note: "", says: "SomethingNew"},
-		{reason: "EvictionByEvictionAPI", status: corev1.ConditionFalse, note: "", says: "deleted it without an eviction"},
-		{reason: "", status: "", note: "its settings changed", says: "the operator replaces it, because its settings changed"},
+		{
+			reason: "EvictionByEvictionAPI",
+			status: corev1.ConditionFalse,
+			note:   "",
+			says:   "deleted it without an eviction",
+		},
+		{
+			reason: "",
+			status: "",
+			note:   "its settings changed",
+			says:   "the operator replaces it, because its settings changed",
+		},
 	} {
-		p := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: c.status, Reason: c.reason}}}}
+		p := &corev1.Pod{
+			Status: corev1.PodStatus{
+				Conditions: []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: c.status, Reason: c.reason}},
+			},
+		}
 		p.Annotations = map[string]string{v1alpha1.AnnotationReplaced: c.note}
 		if got := podOf(p).EndedBy; got != "" {
 			t.Errorf("%+v: a pod that stays has %q", c, got)

@@ -38,7 +38,10 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 			pods[i] = podOf(&pod)
 		}
 		var claim corev1.PersistentVolumeClaim
-		err = a.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: v1alpha1.VolumeData + "-" + name}, &claim)
+		err = a.Reader.Get(ctx, types.NamespacedName{
+			Namespace: key.Namespace,
+			Name:      v1alpha1.VolumeData + "-" + name,
+		}, &claim)
 		switch {
 		case apierrors.IsNotFound(err):
 			pods[i].VolumeLoss = ag.VolumeDeleted
@@ -66,7 +69,8 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 // ofGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
 func ofGroup(pod *corev1.Pod, group string) bool {
 	owner := metav1.GetControllerOf(pod)
-	return pod.Labels[v1alpha1.LabelAG] == group || (owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
+	return pod.Labels[v1alpha1.LabelAG] == group ||
+		(owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
 }
 
 // nodes reads all nodes: those of recorded holders outlive their pods. A namespaced
@@ -120,8 +124,13 @@ const portNameTDS = "tds"
 
 func podOf(p *corev1.Pod) ag.Pod {
 	out := ag.Pod{
-		Exists: true, UID: string(p.UID), IP: p.Status.PodIP, Node: p.Spec.NodeName,
-		Phase: string(p.Status.Phase), Terminating: p.DeletionTimestamp != nil, EndedBy: endedBy(p),
+		Exists:      true,
+		UID:         string(p.UID),
+		IP:          p.Status.PodIP,
+		Node:        p.Spec.NodeName,
+		Phase:       string(p.Status.Phase),
+		Terminating: p.DeletionTimestamp != nil,
+		EndedBy:     endedBy(p),
 	}
 	switch p.Labels[v1alpha1.LabelRole] {
 	case v1alpha1.RolePrimary:

@@ -21,28 +21,61 @@ func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 	began := metav1.NewTime(start.Truncate(time.Second))
 	since := metav1.NewTime(start.Truncate(time.Second).Add(4 * time.Second))
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-0", UID: "u1", Labels: map[string]string{v1alpha1.LabelAG: "ag1", v1alpha1.LabelRole: v1alpha1.RolePrimary}},
-		Spec:       corev1.PodSpec{NodeName: "n1"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "ns",
+			Name:      "ag1-0",
+			UID:       "u1",
+			Labels:    map[string]string{v1alpha1.LabelAG: "ag1", v1alpha1.LabelRole: v1alpha1.RolePrimary},
+		},
+		Spec: corev1.PodSpec{NodeName: "n1"},
 		Status: corev1.PodStatus{
-			Phase: corev1.PodRunning, PodIP: "10.0.0.1",
-			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: since}},
+			Phase: corev1.PodRunning,
+			PodIP: "10.0.0.1",
+			Conditions: []corev1.PodCondition{{
+				Type:               corev1.PodReady,
+				Status:             corev1.ConditionTrue,
+				LastTransitionTime: since,
+			}},
 			ContainerStatuses: []corev1.ContainerStatus{
 				{Name: "another", ContainerID: "x"},
 				{
-					Name: v1alpha1.ContainerName, ContainerID: "c2", RestartCount: 1,
-					State:                corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: began}},
-					LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ContainerID: "c1", Reason: "Error", ExitCode: 137}},
+					Name:         v1alpha1.ContainerName,
+					ContainerID:  "c2",
+					RestartCount: 1,
+					State: corev1.ContainerState{
+						Running: &corev1.ContainerStateRunning{StartedAt: began},
+					},
+					LastTerminationState: corev1.ContainerState{
+						Terminated: &corev1.ContainerStateTerminated{ContainerID: "c1", Reason: "Error", ExitCode: 137},
+					},
 				},
 			},
 		},
 	}
 	want := ag.Pod{
-		Exists: true, UID: "u1", IP: "10.0.0.1", Node: "n1", Phase: "Running", Ready: true, ReadySince: since.UTC(), RoleLabel: ag.RolePrimary,
+		Exists:     true,
+		UID:        "u1",
+		IP:         "10.0.0.1",
+		Node:       "n1",
+		Phase:      "Running",
+		Ready:      true,
+		ReadySince: since.UTC(),
+		RoleLabel:  ag.RolePrimary,
 		VolumeLoss: ag.VolumeDeleted, // there is no PVC
-		Container:  ag.Container{ID: "c2", Running: true, StartedAt: began.UTC(), Restarts: 1, TerminatedID: "c1", TerminatedReason: "Error", ExitCode: 137},
+		Container: ag.Container{
+			ID:               "c2",
+			Running:          true,
+			StartedAt:        began.UTC(),
+			Restarts:         1,
+			TerminatedID:     "c1",
+			TerminatedReason: "Error",
+			ExitCode:         137,
+		},
 	}
 	look := func() ag.Pod {
-		pods, _, err := state.Cluster{Reader: fake.NewClientBuilder().WithObjects(pod).Build()}.Pods(context.Background(), ag.Key{Namespace: "ns", Name: "ag1"}, []string{"ag1-0"})
+		pods, _, err := state.Cluster{Reader: fake.NewClientBuilder().WithObjects(pod).Build()}.Pods(
+			context.Background(), ag.Key{Namespace: "ns", Name: "ag1"}, []string{"ag1-0"},
+		)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +94,10 @@ func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 	if look().Exists {
 		t.Error("a pod without the group's label and without an owner is taken for a replica")
 	}
-	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(&metav1.ObjectMeta{Name: "ag1"}, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))}
+	pod.OwnerReferences = []metav1.OwnerReference{
+		*metav1.NewControllerRef(&metav1.ObjectMeta{Name: "ag1"},
+			v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup")),
+	}
 	if diff := cmp.Diff(want, look()); diff != "" {
 		t.Errorf("the group's own pod without its label: (-want +got)\n%s", diff)
 	}

@@ -66,10 +66,16 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	for i, r := range g.Replicas() {
 		name := g.ReplicaName(i)
 		p.Replicas = append(p.Replicas, ag.ReplicaPolicy{
-			Name: name, Ordinal: i, Mode: Mode(r.AvailabilityMode),
-			Auto:     r.FailoverMode != v1alpha1.FailoverManual,
-			Readable: r.ReadableSecondary, Fenced: isFenced[name], FencedWhy: why[name],
-			URL: EndpointURL(g, name), Leaves: g.Leaves(i), MayLoseFiles: g.MayLoseFiles(i),
+			Name:         name,
+			Ordinal:      i,
+			Mode:         Mode(r.AvailabilityMode),
+			Auto:         r.FailoverMode != v1alpha1.FailoverManual,
+			Readable:     r.ReadableSecondary,
+			Fenced:       isFenced[name],
+			FencedWhy:    why[name],
+			URL:          EndpointURL(g, name),
+			Leaves:       g.Leaves(i),
+			MayLoseFiles: g.MayLoseFiles(i),
 		})
 	}
 	p.Known = known(g)
@@ -131,8 +137,15 @@ func Request(g *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
 		return nil, err
 	}
 	out := &ag.Request{
-		ID: r.ID, Kind: string(r.Kind), Target: r.Target, ExpectedPrimary: r.ExpectedPrimary, ExpectedSequence: r.ExpectedSequence,
-		AllowDataLoss: r.AllowDataLoss, MaxLossSeconds: r.MaxLossSeconds, By: r.By, Reason: r.Reason,
+		ID:               r.ID,
+		Kind:             string(r.Kind),
+		Target:           r.Target,
+		ExpectedPrimary:  r.ExpectedPrimary,
+		ExpectedSequence: r.ExpectedSequence,
+		AllowDataLoss:    r.AllowDataLoss,
+		MaxLossSeconds:   r.MaxLossSeconds,
+		By:               r.By,
+		Reason:           r.Reason,
 	}
 	if r.At != nil {
 		out.At = r.At.Time

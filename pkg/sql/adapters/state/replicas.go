@@ -5,16 +5,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// known returns what the memory must keep of the group's replicas. A replica that the spec lists takes the spec's generation
-// only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
+// known returns what the memory must keep of the group's replicas. A replica that the spec lists takes the spec's
+// generation only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
 func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 	recorded := g.KnownReplicas()
 	consent := g.ScaleDownConsent()
 	var list []ag.KnownReplica
 	for i, r := range g.Replicas() {
 		k := ag.KnownReplica{
-			Name: g.ReplicaName(i), DisplayName: r.Name, Mode: Mode(r.AvailabilityMode), Auto: r.FailoverMode != v1alpha1.FailoverManual,
-			Readable: r.ReadableSecondary, Generation: g.Generation,
+			Name:        g.ReplicaName(i),
+			DisplayName: r.Name,
+			Mode:        Mode(r.AvailabilityMode),
+			Auto:        r.FailoverMode != v1alpha1.FailoverManual,
+			Readable:    r.ReadableSecondary,
+			Generation:  g.Generation,
 		}
 		if i < len(recorded) {
 			k.Returning = recorded[i].Returning
@@ -31,8 +35,13 @@ func knownReplicas(in []v1alpha1.KnownReplica) []ag.KnownReplica {
 	var out []ag.KnownReplica
 	for _, k := range in {
 		out = append(out, ag.KnownReplica{
-			Name: k.Replica, DisplayName: k.DisplayName, Mode: Mode(k.AvailabilityMode), Auto: k.FailoverMode != v1alpha1.FailoverManual,
-			Readable: k.ReadableSecondary, Generation: k.Generation, Returning: k.Returning,
+			Name:        k.Replica,
+			DisplayName: k.DisplayName,
+			Mode:        Mode(k.AvailabilityMode),
+			Auto:        k.FailoverMode != v1alpha1.FailoverManual,
+			Readable:    k.ReadableSecondary,
+			Generation:  k.Generation,
+			Returning:   k.Returning,
 		})
 	}
 	return out
@@ -42,8 +51,13 @@ func knownStatuses(in []ag.KnownReplica) []v1alpha1.KnownReplica {
 	var out []v1alpha1.KnownReplica
 	for _, k := range in {
 		s := v1alpha1.KnownReplica{
-			Replica: k.Name, DisplayName: k.DisplayName, AvailabilityMode: availabilityMode(k.Mode), FailoverMode: v1alpha1.FailoverManual,
-			ReadableSecondary: k.Readable, Generation: k.Generation, Returning: k.Returning,
+			Replica:           k.Name,
+			DisplayName:       k.DisplayName,
+			AvailabilityMode:  availabilityMode(k.Mode),
+			FailoverMode:      v1alpha1.FailoverManual,
+			ReadableSecondary: k.Readable,
+			Generation:        k.Generation,
+			Returning:         k.Returning,
 		}
 		if k.Auto {
 			s.FailoverMode = v1alpha1.FailoverAutomatic

@@ -10,8 +10,18 @@ func rotationOf(s *v1alpha1.RotationStatus) ag.Rotation {
 		return ag.Rotation{}
 	}
 	return ag.Rotation{
-		Trial:    ag.Trial{Replica: s.Replica, Certificate: s.Certificate, Previous: s.Previous, Via: s.Via, Epoch: s.Epoch, StartedAt: fromPtr(s.StartedAt)},
-		FailedAt: fromPtr(s.FailedAt), Error: s.Error, Leftovers: s.Leftovers, ConnectedAt: fromPtr(s.ConnectedAt),
+		Trial: ag.Trial{
+			Replica:     s.Replica,
+			Certificate: s.Certificate,
+			Previous:    s.Previous,
+			Via:         s.Via,
+			Epoch:       s.Epoch,
+			StartedAt:   fromPtr(s.StartedAt),
+		},
+		FailedAt:    fromPtr(s.FailedAt),
+		Error:       s.Error,
+		Leftovers:   s.Leftovers,
+		ConnectedAt: fromPtr(s.ConnectedAt),
 	}
 }
 
@@ -21,7 +31,15 @@ func rotationStatus(r ag.Rotation) *v1alpha1.RotationStatus {
 	}
 	t := r.Trial
 	return &v1alpha1.RotationStatus{
-		Replica: t.Replica, Certificate: t.Certificate, Previous: t.Previous, Via: t.Via, Epoch: t.Epoch, StartedAt: toPtr(t.StartedAt),
-		FailedAt: toPtr(r.FailedAt), Error: r.Error, Leftovers: r.Leftovers, ConnectedAt: toPtr(r.ConnectedAt),
+		Replica:     t.Replica,
+		Certificate: t.Certificate,
+		Previous:    t.Previous,
+		Via:         t.Via,
+		Epoch:       t.Epoch,
+		StartedAt:   toPtr(t.StartedAt),
+		FailedAt:    toPtr(r.FailedAt),
+		Error:       r.Error,
+		Leftovers:   r.Leftovers,
+		ConnectedAt: toPtr(r.ConnectedAt),
 	}
 }

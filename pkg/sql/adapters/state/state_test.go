@@ -28,12 +28,29 @@ var start = time.Date(2026, 5, 6, 7, 8, 9, 123456789, time.UTC)
 
 func record(epoch int64) ag.Authority {
 	return ag.Authority{
-		AGUID: "uid-1", Epoch: epoch,
-		Holder:    ag.Run{Replica: "ag1-0", PodUID: "p0", Nonce: "n0"},
-		Operation: &ag.Operation{ID: "op", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "ag1-1", StartedAt: start, Deadline: start.Add(time.Minute)},
-		Rule:      ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "ag1-0", PVCUID: "v0"}, {Replica: "ag1-1", PVCUID: "v1"}}},
-		Unfenced:  []ag.Grant{{Epoch: epoch - 1, Run: ag.Run{Replica: "ag1-1", PodUID: "p1", Nonce: "n1"}, TakenAt: start}},
-		Stale:     []string{"ag1-2"}, LastPrimary: "ag1-0",
+		AGUID:  "uid-1",
+		Epoch:  epoch,
+		Holder: ag.Run{Replica: "ag1-0", PodUID: "p0", Nonce: "n0"},
+		Operation: &ag.Operation{
+			ID:        "op",
+			Kind:      ag.OperationSwitchover,
+			Phase:     ag.PhaseDemoting,
+			Target:    "ag1-1",
+			StartedAt: start,
+			Deadline:  start.Add(time.Minute),
+		},
+		Rule: ag.CommitRule{
+			Number: 3,
+			K:      1,
+			Set:    []ag.Member{{Replica: "ag1-0", PVCUID: "v0"}, {Replica: "ag1-1", PVCUID: "v1"}},
+		},
+		Unfenced: []ag.Grant{{
+			Epoch:   epoch - 1,
+			Run:     ag.Run{Replica: "ag1-1", PodUID: "p1", Nonce: "n1"},
+			TakenAt: start,
+		}},
+		Stale:       []string{"ag1-2"},
+		LastPrimary: "ag1-0",
 	}
 }
 
@@ -89,17 +106,26 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 		l    *coordinationv1.Lease
 	}{
 		{name: "missing", l: nil},
-		{name: "of another resource", l: edit(func(l *coordinationv1.Lease) {
-			a := record(4)
-			a.AGUID = "uid-0"
-			if err := state.Encode(l, a, time.Second); err != nil {
-				panic(err)
-			}
-		})},
+		{
+			name: "of another resource",
+			l: edit(func(l *coordinationv1.Lease) {
+				a := record(4)
+				a.AGUID = "uid-0"
+				if err := state.Encode(l, a, time.Second); err != nil {
+					panic(err)
+				}
+			}),
+		},
 		{name: "without a record", l: edit(func(l *coordinationv1.Lease) { l.Annotations = nil })},
-		{name: "with a broken record", l: edit(func(l *coordinationv1.Lease) { l.Annotations[state.AnnotationAuthority] = "{" })},
+		{
+			name: "with a broken record",
+			l:    edit(func(l *coordinationv1.Lease) { l.Annotations[state.AnnotationAuthority] = "{" }),
+		},
 		{name: "with a holder set by hand", l: edit(func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = &other })},
-		{name: "with an epoch set by hand", l: edit(func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = &seven })},
+		{
+			name: "with an epoch set by hand",
+			l:    edit(func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = &seven }),
+		},
 	} {
 		a, why := state.Decode(tt.l, "uid-1")
 		if a.Exists || why == "" {
@@ -167,27 +193,30 @@ func TestSwap(t *testing.T) {
 			t.Errorf("created: %+v", a)
 		}
 		var l coordinationv1.Lease
-		if err := c.Get(ctx, key, &l); err != nil || len(l.OwnerReferences) != 1 || string(l.OwnerReferences[0].UID) != "uid-1" {
+		if err := c.Get(ctx, key, &l); err != nil ||
+			len(l.OwnerReferences) != 1 ||
+			string(l.OwnerReferences[0].UID) != "uid-1" {
 			t.Errorf("owner references %v, %v", l.OwnerReferences, err)
 		}
 		if _, err := s.Swap(ctx, owner, ag.Authority{}, record(2), false); !errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("a second creation: %v", err)
 		}
 	})
-	t.Run("raises the count, above what was seen elsewhere as well, and is written though nothing else changes", func(t *testing.T) {
-		t.Parallel()
-		_, s, a := setUp(t)
-		b, err := s.Swap(ctx, owner, a, a, false)
-		if err != nil || b.Swaps != a.Swaps+1 || b.Version == a.Version {
-			t.Fatalf("a swap to the same: %v, count %d after %d, version %s", err, b.Swaps, a.Swaps, b.Version)
-		}
-		next := b.Clone()
-		next.Swaps = 40
-		c, err := s.Swap(ctx, owner, b, next, false)
-		if err != nil || c.Swaps != 41 {
-			t.Errorf("a swap above 40: %v, count %d", err, c.Swaps)
-		}
-	})
+	t.Run("raises the count, above what was seen elsewhere as well, and is written though nothing else changes",
+		func(t *testing.T) {
+			t.Parallel()
+			_, s, a := setUp(t)
+			b, err := s.Swap(ctx, owner, a, a, false)
+			if err != nil || b.Swaps != a.Swaps+1 || b.Version == a.Version {
+				t.Fatalf("a swap to the same: %v, count %d after %d, version %s", err, b.Swaps, a.Swaps, b.Version)
+			}
+			next := b.Clone()
+			next.Swaps = 40
+			c, err := s.Swap(ctx, owner, b, next, false)
+			if err != nil || c.Swaps != 41 {
+				t.Errorf("a swap above 40: %v, count %d", err, c.Swaps)
+			}
+		})
 	t.Run("renewals do not count", func(t *testing.T) {
 		t.Parallel()
 		c, s, a := setUp(t)
@@ -244,7 +273,9 @@ func TestSwap(t *testing.T) {
 	t.Run("does not write when the Lease is gone", func(t *testing.T) {
 		t.Parallel()
 		c, s, a := setUp(t)
-		if err := c.Delete(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-primary"}}); err != nil {
+		if err := c.Delete(ctx, &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-primary"},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, state.ErrSwapLost) {
@@ -278,7 +309,8 @@ func TestSwap(t *testing.T) {
 					return err
 				}
 				return context.DeadlineExceeded
-			}})
+			},
+		})
 		if _, err := s.Swap(ctx, owner, a, a, false); err == nil || errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("got %v", err)
 		}
@@ -293,8 +325,11 @@ func TestSwap(t *testing.T) {
 				if err := renew(inner); err != nil {
 					return err
 				}
-				return apierrors.NewConflict(schema.GroupResource{Resource: "leases"}, "ag1-primary", fmt.Errorf("modified"))
-			}})
+				return apierrors.NewConflict(
+					schema.GroupResource{Resource: "leases"}, "ag1-primary", fmt.Errorf("modified"),
+				)
+			},
+		})
 		if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, state.ErrSwapLost) || conflicts < 2 {
 			t.Errorf("%d conflicts, %v", conflicts, err)
 		}
@@ -313,25 +348,82 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 		})
 		some := rapid.StringMatching(`[a-z]{1,5}`)
 		m := ag.Memory{
-			HeadlessSince: at.Draw(rt, "headless"), BlockedSince: at.Draw(rt, "blocked"), LastRoleChangeAt: at.Draw(rt, "change"),
-			HandledRequest: some.Draw(rt, "handled"), Initialized: rapid.Bool().Draw(rt, "initialized"),
+			HeadlessSince:    at.Draw(rt, "headless"),
+			BlockedSince:     at.Draw(rt, "blocked"),
+			LastRoleChangeAt: at.Draw(rt, "change"),
+			HandledRequest:   some.Draw(rt, "handled"),
+			Initialized:      rapid.Bool().Draw(rt, "initialized"),
 		}
 		if rapid.Bool().Draw(rt, "failure") {
-			m.PrimaryFailure = &ag.Failure{Since: start.Truncate(time.Second), LastStrikeAt: start.Truncate(time.Second), Strikes: 2, Evidence: some.Draw(rt, "e"), Renewals: some.Draw(rt, "r")}
+			m.PrimaryFailure = &ag.Failure{
+				Since:        start.Truncate(time.Second),
+				LastStrikeAt: start.Truncate(time.Second),
+				Strikes:      2,
+				Evidence:     some.Draw(rt, "e"),
+				Renewals:     some.Draw(rt, "r"),
+			}
 		}
 		if rapid.Bool().Draw(rt, "setup") {
-			m.Setup = []ag.SetupStep{{Step: some.Draw(rt, "step"), Attempts: 2, LastAttemptAt: start.Truncate(time.Second), LastError: some.Draw(rt, "le")}}
+			m.Setup = []ag.SetupStep{{
+				Step:          some.Draw(rt, "step"),
+				Attempts:      2,
+				LastAttemptAt: start.Truncate(time.Second),
+				LastError:     some.Draw(rt, "le"),
+			}}
 		}
 		for range rapid.IntRange(0, 3).Draw(rt, "n") {
-			m.Recoveries = append(m.Recoveries, ag.Recovery{Replica: some.Draw(rt, "rr"), Symptom: ag.SymptomResolving, Since: start.Truncate(time.Second), LastAttemptAt: at.Draw(rt, "la"), Rung: ag.RungBoth, Attempts: 3, LastMsg: 41104})
-			m.Blocks = append(m.Blocks, ag.Block{Reason: some.Draw(rt, "br"), Rule: "R12", Replica: some.Draw(rt, "b"), Message: some.Draw(rt, "bm")})
-			m.Refusals = append(m.Refusals, ag.Refusal{Replica: some.Draw(rt, "ref"), Epoch: 4, Sequence: 1 << 40, At: start.Truncate(time.Second)})
-			m.History = append(m.History, ag.RoleChange{Kind: "planned", From: "a", To: "b", Cause: some.Draw(rt, "c"), Epoch: 3, StartedAt: start.Truncate(time.Second), CompletedAt: at.Draw(rt, "ca"), Result: "done",
-				Timeline: []ag.Step{{At: start.Truncate(time.Second), What: some.Draw(rt, "w")}}})
+			m.Recoveries = append(m.Recoveries, ag.Recovery{
+				Replica:       some.Draw(rt, "rr"),
+				Symptom:       ag.SymptomResolving,
+				Since:         start.Truncate(time.Second),
+				LastAttemptAt: at.Draw(rt, "la"),
+				Rung:          ag.RungBoth,
+				Attempts:      3,
+				LastMsg:       41104,
+			})
+			m.Blocks = append(m.Blocks, ag.Block{
+				Reason:  some.Draw(rt, "br"),
+				Rule:    "R12",
+				Replica: some.Draw(rt, "b"),
+				Message: some.Draw(rt, "bm"),
+			})
+			m.Refusals = append(m.Refusals, ag.Refusal{
+				Replica:  some.Draw(rt, "ref"),
+				Epoch:    4,
+				Sequence: 1 << 40,
+				At:       start.Truncate(time.Second),
+			})
+			m.History = append(m.History, ag.RoleChange{
+				Kind:        "planned",
+				From:        "a",
+				To:          "b",
+				Cause:       some.Draw(rt, "c"),
+				Epoch:       3,
+				StartedAt:   start.Truncate(time.Second),
+				CompletedAt: at.Draw(rt, "ca"),
+				Result:      "done",
+				Timeline:    []ag.Step{{At: start.Truncate(time.Second), What: some.Draw(rt, "w")}},
+			})
 		}
 		if rapid.Bool().Draw(rt, "promotion") {
-			m.Promotion = &ag.Promotion{Replica: "a", Epoch: 3, At: start.Truncate(time.Second), Accepted: true, Kind: ag.ErrMsg, Msg: 41142, Message: some.Draw(rt, "pm")}
-			m.LastResult = &ag.Result{ID: some.Draw(rt, "id"), Kind: "failover", Target: "b", Result: "Done", Reason: "r", Message: "m", CompletedAt: at.Draw(rt, "rc")}
+			m.Promotion = &ag.Promotion{
+				Replica:  "a",
+				Epoch:    3,
+				At:       start.Truncate(time.Second),
+				Accepted: true,
+				Kind:     ag.ErrMsg,
+				Msg:      41142,
+				Message:  some.Draw(rt, "pm"),
+			}
+			m.LastResult = &ag.Result{
+				ID:          some.Draw(rt, "id"),
+				Kind:        "failover",
+				Target:      "b",
+				Result:      "Done",
+				Reason:      "r",
+				Message:     "m",
+				CompletedAt: at.Draw(rt, "rc"),
+			}
 		}
 		var s v1alpha1.SQLServerAvailabilityGroupStatus
 		state.SetMemory(&s, m)
@@ -360,7 +452,10 @@ func TestPolicyOfASpec(t *testing.T) {
 	g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"ag-1-1","by":"ann","reason":"disk"}]`}
 	g.Spec.EndpointPort = 5022
 	g.Spec.RequiredSynchronizedSecondariesToCommit = &two
-	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{}, {AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual, ReadableSecondary: true}}
+	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{
+		{},
+		{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual, ReadableSecondary: true},
+	}
 	p, err := state.Policy(g)
 	if err != nil {
 		t.Fatal(err)
@@ -373,7 +468,15 @@ func TestPolicyOfASpec(t *testing.T) {
 	}
 	want := []ag.ReplicaPolicy{
 		{Name: "ag-1-0", Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://ag-1-0.ag-1.ns.svc:5022"},
-		{Name: "ag-1-1", Ordinal: 1, Mode: ag.ModeAsynchronous, Readable: true, Fenced: true, FencedWhy: "by ann: disk", URL: "TCP://ag-1-1.ag-1.ns.svc:5022"},
+		{
+			Name:      "ag-1-1",
+			Ordinal:   1,
+			Mode:      ag.ModeAsynchronous,
+			Readable:  true,
+			Fenced:    true,
+			FencedWhy: "by ann: disk",
+			URL:       "TCP://ag-1-1.ag-1.ns.svc:5022",
+		},
 	}
 	if d := cmp.Diff(want, p.Replicas); d != "" {
 		t.Errorf("replicas (-want +got)\n%s", d)
@@ -386,7 +489,12 @@ func TestADecoderKeepsNothingThatTheLeaseDoesNotSay(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var d state.Decoder
 		for range rapid.IntRange(2, 8).Draw(t, "reads") {
-			l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "ag1-primary", ResourceVersion: rapid.SampledFrom([]string{"1", "2"}).Draw(t, "version")}}
+			l := &coordinationv1.Lease{
+				ObjectMeta: metav1.ObjectMeta{
+					Name:            "ag1-primary",
+					ResourceVersion: rapid.SampledFrom([]string{"1", "2"}).Draw(t, "version"),
+				},
+			}
 			if err := state.Encode(l, record(rapid.Int64Range(3, 4).Draw(t, "epoch")), time.Second); err != nil {
 				t.Fatal(err)
 			}
@@ -411,7 +519,8 @@ func TestADecoderKeepsNothingThatTheLeaseDoesNotSay(t *testing.T) {
 			}
 			// What a caller does to its answer is of no account for the next.
 			if got.Exists {
-				got.Operation.Phase, got.Rule.Set[0].Replica, got.Stale[0], got.Unfenced[0].Epoch = ag.PhasePromoting, "x", "x", 99
+				got.Operation.Phase, got.Rule.Set[0].Replica, got.Stale[0], got.Unfenced[0].Epoch = ag.PhasePromoting,
+					"x", "x", 99
 			}
 		}
 	})
@@ -432,7 +541,10 @@ func TestRecordsOfGroupsAreApart(t *testing.T) {
 		name  string
 		epoch int64
 	}{{name: "ag1", epoch: 4}, {name: "ag2", epoch: 7}, {name: "ag1", epoch: 4}} {
-		a, why, err := s.Read(context.Background(), state.Owner{Key: ag.Key{Namespace: "ns", Name: want.name}, UID: "uid-1"})
+		a, why, err := s.Read(context.Background(), state.Owner{
+			Key: ag.Key{Namespace: "ns", Name: want.name},
+			UID: "uid-1",
+		})
 		if err != nil || why != "" || a.Epoch != want.epoch {
 			t.Errorf("%s: epoch %d, %q, %v, want %d", want.name, a.Epoch, why, err, want.epoch)
 		}

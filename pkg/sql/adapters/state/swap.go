@@ -73,7 +73,12 @@ const swapAttempts = 5
 //
 // The authority that is returned is the new record with its version. Its count of swaps is
 // above those of before and next: a caller that has seen a higher one puts that into next (R4).
-func (s Leases) Swap(ctx context.Context, o Owner, before, next ag.Authority, renewalsMatter bool) (ag.Authority, error) {
+func (s Leases) Swap(
+	ctx context.Context,
+	o Owner,
+	before, next ag.Authority,
+	renewalsMatter bool,
+) (ag.Authority, error) {
 	next = next.Clone()
 	next.AGUID = o.UID
 	op := fmt.Sprintf("swap Lease %s/%s", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name))
@@ -146,11 +151,17 @@ func bind(l *coordinationv1.Lease, o Owner) {
 		l.Labels = map[string]string{}
 	}
 	maps.Copy(l.Labels, map[string]string{
-		v1alpha1.LabelName: v1alpha1.AppName, v1alpha1.LabelInstance: o.Key.Name,
-		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelAG: o.Key.Name,
+		v1alpha1.LabelName:      v1alpha1.AppName,
+		v1alpha1.LabelInstance:  o.Key.Name,
+		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
+		v1alpha1.LabelAG:        o.Key.Name,
 	})
 	l.OwnerReferences = []metav1.OwnerReference{{
-		APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup",
-		Name: o.Key.Name, UID: types.UID(o.UID), Controller: &yes, BlockOwnerDeletion: &yes,
+		APIVersion:         v1alpha1.GroupVersion.String(),
+		Kind:               "SQLServerAvailabilityGroup",
+		Name:               o.Key.Name,
+		UID:                types.UID(o.UID),
+		Controller:         &yes,
+		BlockOwnerDeletion: &yes,
 	}}
 }

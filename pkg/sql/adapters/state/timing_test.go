@@ -13,7 +13,11 @@ import (
 
 func TestMemory_KeepsLongerTimings(t *testing.T) {
 	t.Parallel()
-	want := []ag.RunTiming{{PodUID: "u", Nonce: "n", Timing: ag.Timing{A: 5500 * time.Millisecond, Q: 2 * time.Second, L: time.Minute, M: 1500 * time.Millisecond}}}
+	want := []ag.RunTiming{{
+		PodUID: "u",
+		Nonce:  "n",
+		Timing: ag.Timing{A: 5500 * time.Millisecond, Q: 2 * time.Second, L: time.Minute, M: 1500 * time.Millisecond},
+	}}
 	var s v1alpha1.SQLServerAvailabilityGroupStatus
 	state.SetMemory(&s, ag.Memory{Timings: want})
 	if d := cmp.Diff(want, state.Memory(&s).Timings); d != "" {

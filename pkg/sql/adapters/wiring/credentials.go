@@ -45,7 +45,8 @@ type cachedMaterial struct {
 	at time.Time
 	// refusals counts the calls of forget, and readAfter is that count at the start of the last read.
 	refusals, readAfter int
-	// turn holds a token while the Secrets are being read. A pass asks all replicas at once, and one read serves them all.
+	// turn holds a token while the Secrets are being read. A pass asks all replicas at once, and one read
+	// serves them all.
 	turn chan struct{}
 }
 
@@ -57,7 +58,8 @@ type material struct {
 	password string
 	// previous is the password before a rotation that has not reached every server, or "".
 	previous string
-	// authority is the UID and version of the Secret that roots, servers and manager come from, and signed is when manager was signed.
+	// authority is the UID and version of the Secret that roots, servers and manager come from, and
+	// signed is when manager was signed.
 	authority string
 	signed    time.Time
 }
@@ -94,7 +96,13 @@ func (c *credentials) get(ctx context.Context, key ag.Key) (material, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.cached[key] = cachedMaterial{material: fresh, at: c.clock.Now(), refusals: c.cached[key].refusals, readAfter: m.refusals, turn: m.turn}
+	c.cached[key] = cachedMaterial{
+		material:  fresh,
+		at:        c.clock.Now(),
+		refusals:  c.cached[key].refusals,
+		readAfter: m.refusals,
+		turn:      m.turn,
+	}
 	return fresh, nil
 }
 
@@ -106,8 +114,8 @@ func (c *credentials) known(ctx context.Context, key ag.Key) (material, error) {
 	return c.get(ctx, key)
 }
 
-// lookUp returns the state of a group, and whether its material can be used without a read. Now and then it drops the material of
-// groups that are gone.
+// lookUp returns the state of a group, and whether its material can be used without a read. Now and then it drops the
+// material of groups that are gone.
 func (c *credentials) lookUp(key ag.Key) (_ cachedMaterial, current bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -134,7 +142,8 @@ func (c *credentials) forget(key ag.Key) {
 	}
 }
 
-// read reads the Secrets. It keeps the certificates of m while the authority is the same, because a signature costs as much as a pass.
+// read reads the Secrets. It keeps the certificates of m while the authority is the same, because a
+// signature costs as much as a pass.
 func (c *credentials) read(ctx context.Context, key ag.Key, m material) (material, error) {
 	ca, err := c.secret(ctx, key, v1alpha1.CASecretName(key.Name))
 	if err != nil {
@@ -197,9 +206,12 @@ func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certifica
 		return tls.Certificate{}, fmt.Errorf("make a serial number: %w", err)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: managerapi.ControllerName},
-		NotBefore: now.Add(-backdate), NotAfter: now.Add(certValidity),
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+		SerialNumber: serial,
+		Subject:      pkix.Name{CommonName: managerapi.ControllerName},
+		NotBefore:    now.Add(-backdate),
+		NotAfter:     now.Add(certValidity),
+		KeyUsage:     x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}, parent, key.Public(), authority.PrivateKey)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("sign the controller's certificate: %w", err)

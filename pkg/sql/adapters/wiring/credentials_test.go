@@ -21,17 +21,29 @@ import (
 func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 	t.Parallel()
 	certPEM, keyPEM := authority(t)
-	ca := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"}, Data: map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM}}
+	ca := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"},
+		Data:       map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM},
+	}
 	var reads atomic.Int32
 	var down atomic.Bool
 	api := fake.NewClientBuilder().WithObjects(ca, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-operator"}, Data: map[string][]byte{"password": []byte("a")},
-	}).WithInterceptorFuncs(interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-		if reads.Add(1); down.Load() {
-			return errors.New("the API server is down")
-		}
-		return c.Get(ctx, key, o)
-	}}).Build()
+		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-operator"},
+		Data:       map[string][]byte{"password": []byte("a")},
+	}).WithInterceptorFuncs(interceptor.Funcs{
+		Get: func(
+			ctx context.Context,
+			c client.WithWatch,
+			key client.ObjectKey,
+			o client.Object,
+			_ ...client.GetOption,
+		) error {
+			if reads.Add(1); down.Load() {
+				return errors.New("the API server is down")
+			}
+			return c.Get(ctx, key, o)
+		},
+	}).Build()
 	clk := clocktesting.NewFakeClock(now)
 	key := ag.Key{Namespace: "ns", Name: "ag1"}
 	c := &credentials{reader: api, clock: clk, cached: map[ag.Key]cachedMaterial{}}

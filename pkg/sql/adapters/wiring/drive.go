@@ -26,14 +26,22 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 		return r, err
 	}
 	for range 3 { // the wait for slow views grows each time
-		if r.Snapshot, err = s.Observer.Complete(ctx, key, loaded.Policy, loaded.Authority.Holder.Replica, r.Snapshot, ag.Snapshot.Partial); err != nil {
+		if r.Snapshot, err = s.Observer.Complete(
+			ctx, key, loaded.Policy, loaded.Authority.Holder.Replica, r.Snapshot, ag.Snapshot.Partial,
+		); err != nil {
 			return r, err
 		}
 	}
 	if loaded.Memory.Initialized {
 		r.Memory.Certificates = r.Memory.Certificates.Track(r.Snapshot, r.Authority.Holder.Replica)
-		r.Decision = decide.Decide(decide.Input{Now: r.Now, Observer: "look", Authority: loaded.Authority, Snapshot: r.Snapshot,
-			Policy: loaded.Policy, Memory: r.Memory})
+		r.Decision = decide.Decide(decide.Input{
+			Now:       r.Now,
+			Observer:  "look",
+			Authority: loaded.Authority,
+			Snapshot:  r.Snapshot,
+			Policy:    loaded.Policy,
+			Memory:    r.Memory,
+		})
 	}
 	return r, nil
 }
@@ -53,7 +61,10 @@ func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 	}
 	next := loaded.Authority.Clone()
 	next.Operation.Owner = ""
-	if _, err := s.Store.Swap(ctx, key, loaded.Authority, ag.Swap{Next: next, Why: string(op.Kind) + " is given to the process that looks next"}); err != nil {
+	if _, err := s.Store.Swap(ctx, key, loaded.Authority, ag.Swap{
+		Next: next,
+		Why:  string(op.Kind) + " is given to the process that looks next",
+	}); err != nil {
 		return false, err
 	}
 	return true, nil
@@ -65,11 +76,22 @@ func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 //
 // A pass that fails is repeated after a second; the newest failure is returned when
 // the context ends first.
-func (s *System) Drive(ctx context.Context, key ag.Key, clk clock.Clock, done func(agops.Report) bool) (agops.Report, error) {
+func (s *System) Drive(
+	ctx context.Context,
+	key ag.Key,
+	clk clock.Clock,
+	done func(agops.Report) bool,
+) (agops.Report, error) {
 	return drive(ctx, s.Engine.Step, key, clk, done)
 }
 
-func drive(ctx context.Context, step func(context.Context, ag.Key) (agops.Report, error), key ag.Key, clk clock.Clock, done func(agops.Report) bool) (agops.Report, error) {
+func drive(
+	ctx context.Context,
+	step func(context.Context, ag.Key) (agops.Report, error),
+	key ag.Key,
+	clk clock.Clock,
+	done func(agops.Report) bool,
+) (agops.Report, error) {
 	var last agops.Report
 	var failed error
 	for {

@@ -49,8 +49,8 @@ type Options struct {
 	// KeepManagers keeps the connections to instance managers between passes. They must support deadlines, which a
 	// port-forward does not promise.
 	KeepManagers bool
-	// RestInterval, Wake, GlanceBySQL and Glanced are Interval, Wake, BySQL and Glanced of [resting.Options]. Without the first
-	// two no group rests.
+	// RestInterval, Wake, GlanceBySQL and Glanced are Interval, Wake, BySQL and Glanced of [resting.Options]. Without
+	// the first two no group rests.
 	RestInterval time.Duration
 	Wake         func(ag.Key, resting.Cause)
 	GlanceBySQL  bool
@@ -95,28 +95,56 @@ func New(o Options) *System {
 	}
 	watcher, endGlances := newWatcher(o, kept, managers)
 	observer := observe.Observer{
-		Cluster: state.Cluster{Reader: o.Client}, Servers: kept, Managers: managers, Clock: o.Clock,
-		Patience: observe.NewPatience(o.Clock), Slow: &observe.SlowViews{}, Overdue: watcher.Overdue,
+		Cluster:  state.Cluster{Reader: o.Client},
+		Servers:  kept,
+		Managers: managers,
+		Clock:    o.Clock,
+		Patience: observe.NewPatience(o.Clock),
+		Slow:     &observe.SlowViews{},
+		Overdue:  watcher.Overdue,
 	}
 	store := state.Store{Reader: o.Reader, Client: o.Client, Records: &state.Records{}}
-	setup := &agops.Setup{Servers: fresh, Kept: kept, Tasks: managers, Objects: state.DatabaseObjects{Reader: o.Client}, Clock: o.Clock, Random: random}
+	setup := &agops.Setup{
+		Servers: fresh,
+		Kept:    kept,
+		Tasks:   managers,
+		Objects: state.DatabaseObjects{Reader: o.Client},
+		Clock:   o.Clock,
+		Random:  random,
+	}
 	var rotator *agops.Rotator
 	if o.Rotate {
 		rotator = &agops.Rotator{Setup: setup, Go: func(step func(context.Context)) { go step(context.Background()) }}
 	}
 	engine := agops.NewEngine(agops.Options{
-		Observer:     observer,
-		Store:        store,
-		Executor:     agops.SQLExecutor{Servers: fresh, Managers: managers, Kube: state.Kube{Client: o.Client, Reader: o.Reader}, Clock: o.Clock},
+		Observer: observer,
+		Store:    store,
+		Executor: agops.SQLExecutor{
+			Servers:  fresh,
+			Managers: managers,
+			Kube:     state.Kube{Client: o.Client, Reader: o.Reader},
+			Clock:    o.Clock,
+		},
 		Setup:        setup,
 		Rotator:      rotator,
 		FailoverOnly: o.FailoverOnly,
 		Nodes:        state.Nodes{Reader: o.Reader},
-		Clock:        o.Clock, Identity: o.Identity, Progress: o.Progress,
+		Clock:        o.Clock,
+		Identity:     o.Identity,
+		Progress:     o.Progress,
 	})
 	return &System{
-		Engine: NewLookout(engine, finishingReader{observer}, o.Clock, o.Doubt), Observer: observer, Servers: fresh, Tasks: managers, Store: store, Rest: watcher,
-		fresh: fresh, pool: kept, kept: managers.kept, identity: o.Identity, endGlances: endGlances,
+		Engine:     NewLookout(engine, finishingReader{observer}, o.Clock, o.Doubt),
+		Observer:   observer,
+		Servers:    fresh,
+		Tasks:      managers,
+		Store:      store,
+		Rest:       watcher,
+		fresh:      fresh,
+		pool:       kept,
+		kept:       managers.kept,
+		identity:   o.Identity,
+		endGlances: endGlances,
 	}
 }
 

@@ -34,8 +34,15 @@ func authority(t *testing.T) (certPEM, keyPEM []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(1, 0, 0),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
+	template := &x509.Certificate{
+		SerialNumber:          big.NewInt(1),
+		Subject:               pkix.Name{CommonName: "ca"},
+		NotBefore:             now.Add(-time.Hour),
+		NotAfter:              now.AddDate(1, 0, 0),
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
+	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +51,8 @@ func authority(t *testing.T) (certPEM, keyPEM []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})
 }
 
 func TestControllerShowsACertificateOfTheGroupsAuthority(t *testing.T) {
@@ -60,7 +68,11 @@ func TestControllerShowsACertificateOfTheGroupsAuthority(t *testing.T) {
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(certPEM)
-	if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}); err != nil {
+	if _, err := leaf.Verify(x509.VerifyOptions{
+		Roots:       roots,
+		CurrentTime: now,
+		KeyUsages:   []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	}); err != nil {
 		t.Error(err)
 	}
 	if leaf.Subject.CommonName != managerapi.ControllerName {
@@ -95,7 +107,9 @@ func TestSecretsAreReadAgainAfterARefusedLogin(t *testing.T) {
 	if got := password(); got != "old" {
 		t.Fatalf("password %q", got)
 	}
-	if err := api.Update(context.Background(), secret("ag1-operator", map[string][]byte{"password": []byte("new")})); err != nil {
+	if err := api.Update(context.Background(), secret("ag1-operator", map[string][]byte{
+		"password": []byte("new"),
+	})); err != nil {
 		t.Fatal(err)
 	}
 	if got := password(); got != "old" {
@@ -183,7 +197,10 @@ func TestDriveTellsWhyItDidNotEnd(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(context.Background())
 	refused := errors.New("forbidden")
-	_, err := drive(ctx, func(context.Context, ag.Key) (agops.Report, error) { cancel(); return agops.Report{}, refused },
+	_, err := drive(ctx, func(context.Context, ag.Key) (agops.Report, error) {
+		cancel()
+		return agops.Report{}, refused
+	},
 		ag.Key{}, clocktesting.NewFakeClock(now), func(agops.Report) bool { return false })
 	if !errors.Is(err, refused) {
 		t.Errorf("got %v", err)

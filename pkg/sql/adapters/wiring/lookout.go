@@ -14,9 +14,11 @@ import (
 )
 
 const (
-	// patience is how much longer than usual a pass may take before the primary is read, and the pause between two readings.
+	// patience is how much longer than usual a pass may take before the primary is read, and the pause
+	// between two readings.
 	patience = 500 * time.Millisecond
-	// soon is the pause before the next pass when this one ends while the primary is late with an answer, or commits are about to wait.
+	// soon is the pause before the next pass when this one ends while the primary is late with an answer,
+	// or commits are about to wait.
 	soon = 200 * time.Millisecond
 	// maxReadingAge is how old the primary's newest answer may be when the next pass begins. That pass can wait almost
 	// two seconds for the primary, and "writes OK" must be withdrawn within five.
@@ -80,7 +82,10 @@ func (e *Lookout) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 	}
 	silent := aboutToWait(&r)
 	if seen.late && silent {
-		r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "primary " + r.Pass().Holder() + " is slow to respond, and a secondary does not respond"}
+		r.Doubt = &ag.Writes{
+			State: ag.WritesUnknown,
+			Why:   "primary " + r.Pass().Holder() + " is slow to respond, and a secondary does not respond",
+		}
 	}
 	if seen.late || silent {
 		r.Next = min(r.Next, soon)
@@ -107,7 +112,8 @@ func (e *Lookout) timeUntilReadingIsStale(passBegan time.Time, seen sighting) ti
 	return max(maxReadingAge-e.clock.Since(readAt), soon)
 }
 
-// aboutToWait reports whether writes count as OK although a synchronous secondary is silent, and the primary has yet to notice.
+// aboutToWait reports whether writes count as OK although a synchronous secondary is silent, and the
+// primary has yet to notice.
 func aboutToWait(r *agops.Report) bool {
 	return slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
 		return x.Mode == ag.ModeSynchronous && x.Local.Reach == ag.ReachTimeout && x.Remote != nil && x.Remote.Connected
@@ -142,8 +148,8 @@ type sighting struct {
 	confirmedAt time.Time
 }
 
-// addTo puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the readiness
-// comes from the same reading, so that the two do not contradict each other.
+// addTo puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the
+// readiness comes from the same reading, so that the two do not contradict each other.
 func (s sighting) addTo(r *agops.Report) {
 	r.Doubt = s.doubt
 	if len(s.unready) == 0 || r.Pass().Writes().State != ag.WritesOK {

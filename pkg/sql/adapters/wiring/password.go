@@ -9,9 +9,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// HasPassword reports whether the operator's login on a server has this password. It logs in as every session does, so that
-// waiting for a rotation does not fill the server's error log with failed logins.
-func (s *System) HasPassword(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error) {
+// HasPassword reports whether the operator's login on a server has this password. It logs in as every session does, so
+// that waiting for a rotation does not fill the server's error log with failed logins.
+func (s *System) HasPassword(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	password string,
+) (bool, error) {
 	c, used, err := s.fresh.credentials.logIn(ctx, key, replica, func(m material, password string) (mssql.Conn, error) {
 		return s.fresh.open(ctx, key, replica, pod, m, password)
 	})
@@ -22,9 +28,14 @@ func (s *System) HasPassword(ctx context.Context, key ag.Key, replica string, po
 	return used == password, nil
 }
 
-// logIn opens a session with the password that the server has, and returns that too. If the server refuses the cached ones, it
-// reads the Secret again at once: a rotation must not make one observation fail.
-func (c *credentials) logIn(ctx context.Context, key ag.Key, replica string, open func(material, string) (mssql.Conn, error)) (mssql.Conn, string, error) {
+// logIn opens a session with the password that the server has, and returns that too. If the server refuses the cached
+// ones, it reads the Secret again at once: a rotation must not make one observation fail.
+func (c *credentials) logIn(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	open func(material, string) (mssql.Conn, error),
+) (mssql.Conn, string, error) {
 	server := key.Namespace + "/" + replica
 	var tried []string
 	var refusal error
@@ -53,8 +64,8 @@ func (c *credentials) logIn(ctx context.Context, key ag.Key, replica string, ope
 	return nil, "", refusal
 }
 
-// candidates returns the passwords in the order in which to try them. The old one is first until the server has accepted the new
-// one: in the other order, both fail if the server changes its password between the two attempts.
+// candidates returns the passwords in the order in which to try them. The old one is first until the server has
+// accepted the new one: in the other order, both fail if the server changes its password between the two attempts.
 func (c *credentials) candidates(server string, m material) []string {
 	if m.previous == "" {
 		c.rotated.Delete(server)

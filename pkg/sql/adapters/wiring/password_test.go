@@ -18,7 +18,8 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 	certPEM, keyPEM := authority(t)
 	operator := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-operator"}}
 	api := fake.NewClientBuilder().WithObjects(operator, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"}, Data: map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"},
+		Data:       map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM},
 	}).Build()
 	c := &credentials{reader: api, clock: clocktesting.NewFakeClock(now), cached: map[ag.Key]cachedMaterial{}}
 	for _, step := range []struct {
@@ -26,26 +27,57 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		tries                                  []string
 	}{
 		{what: "at rest", password: "a", previous: "", replica: "ag1-0", has: "a", tries: []string{"a"}},
-		{what: "the server is ahead of the cache", password: "b", previous: "a", replica: "ag1-0", has: "b", tries: []string{"a", "b"}},
+		{
+			what:     "the server is ahead of the cache",
+			password: "b",
+			previous: "a",
+			replica:  "ag1-0",
+			has:      "b",
+			tries:    []string{"a", "b"},
+		},
 		{what: "that is remembered", password: "b", previous: "a", replica: "ag1-0", has: "b", tries: []string{"b"}},
-		{what: "another server is behind", password: "b", previous: "a", replica: "ag1-1", has: "a", tries: []string{"a"}},
+		{
+			what:     "another server is behind",
+			password: "b",
+			previous: "a",
+			replica:  "ag1-1",
+			has:      "a",
+			tries:    []string{"a"},
+		},
 		{what: "it follows", password: "b", previous: "a", replica: "ag1-1", has: "b", tries: []string{"a", "b"}},
-		{what: "the next rotation", password: "c", previous: "b", replica: "ag1-1", has: "c", tries: []string{"b", "a", "c"}},
-		{what: "neither works", password: "c", previous: "b", replica: "ag1-2", has: "other", tries: []string{"b", "c"}},
+		{
+			what:     "the next rotation",
+			password: "c",
+			previous: "b",
+			replica:  "ag1-1",
+			has:      "c",
+			tries:    []string{"b", "a", "c"},
+		},
+		{
+			what:     "neither works",
+			password: "c",
+			previous: "b",
+			replica:  "ag1-2",
+			has:      "other",
+			tries:    []string{"b", "c"},
+		},
 	} {
 		operator.Data = map[string][]byte{"password": []byte(step.password), "previous": []byte(step.previous)}
 		if err := api.Update(t.Context(), operator); err != nil {
 			t.Fatal(err)
 		}
 		var tries []string
-		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica, func(_ material, password string) (mssql.Conn, error) {
-			tries = append(tries, password)
-			if password != step.has {
-				return nil, &ag.Error{Kind: ag.ErrLogin}
-			}
-			return nil, nil
-		})
-		if works := slices.Contains(step.tries, step.has); (err == nil) != works || (works && used != step.has) || !slices.Equal(tries, step.tries) {
+		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica,
+			func(_ material, password string) (mssql.Conn, error) {
+				tries = append(tries, password)
+				if password != step.has {
+					return nil, &ag.Error{Kind: ag.ErrLogin}
+				}
+				return nil, nil
+			})
+		if works := slices.Contains(step.tries, step.has); (err == nil) != works ||
+			(works && used != step.has) ||
+			!slices.Equal(tries, step.tries) {
 			t.Errorf("%s: tried %q, used %q, %v", step.what, tries, used, err)
 		}
 	}

@@ -35,13 +35,32 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1", UID: types.UID("u")}}
+			g := &v1alpha1.SQLServerAvailabilityGroup{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1", UID: types.UID("u")},
+			}
 			api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(g).Build()
-			s := New(Options{Client: api, Reader: api, Clock: clocktesting.NewFakeClock(now), Identity: "direct/ann@laptop"})
+			s := New(Options{
+				Client:   api,
+				Reader:   api,
+				Clock:    clocktesting.NewFakeClock(now),
+				Identity: "direct/ann@laptop",
+			})
 			defer s.Close()
 			key := ag.Key{Namespace: "ns", Name: "ag1"}
-			record := ag.Authority{Epoch: 1, Holder: ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}, LastPrimary: "ag1-0",
-				Operation: &ag.Operation{ID: "o", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "ag1-1", Owner: c.owner, StartedAt: now, Deadline: now}}
+			record := ag.Authority{
+				Epoch:       1,
+				Holder:      ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"},
+				LastPrimary: "ag1-0",
+				Operation: &ag.Operation{
+					ID:        "o",
+					Kind:      ag.OperationSwitchover,
+					Phase:     ag.PhaseDemoting,
+					Target:    "ag1-1",
+					Owner:     c.owner,
+					StartedAt: now,
+					Deadline:  now,
+				},
+			}
 			if _, err := s.Store.Swap(context.Background(), key, ag.Authority{}, ag.Swap{Next: record}); err != nil {
 				t.Fatal(err)
 			}
@@ -53,7 +72,10 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 			if err != nil || loaded.Authority.Operation == nil {
 				t.Fatalf("%+v, %v", loaded.Authority, err)
 			}
-			if op := loaded.Authority.Operation; op.Owner != c.after || op.ID != "o" || op.Phase != ag.PhaseDemoting || loaded.Authority.Epoch != 1 {
+			if op := loaded.Authority.Operation; op.Owner != c.after ||
+				op.ID != "o" ||
+				op.Phase != ag.PhaseDemoting ||
+				loaded.Authority.Epoch != 1 {
 				t.Errorf("%+v", op)
 			}
 		})

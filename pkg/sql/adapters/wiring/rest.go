@@ -12,8 +12,13 @@ func newWatcher(o Options, sessions *pool, m managers) (*resting.Watcher, contex
 	ctx, cancel := context.WithCancel(context.Background())
 	m.atRest = true
 	return resting.New(resting.Options{
-		Interval: o.RestInterval, Wake: o.Wake, BySQL: o.GlanceBySQL, Glanced: o.Glanced, Clock: o.Clock,
-		Reader: observe.Observer{Servers: sessions, Managers: m, Clock: o.Clock}, Managers: m,
-		Go: func(glances func(context.Context)) { go glances(ctx) },
+		Interval: o.RestInterval,
+		Wake:     o.Wake,
+		BySQL:    o.GlanceBySQL,
+		Glanced:  o.Glanced,
+		Clock:    o.Clock,
+		Reader:   observe.Observer{Servers: sessions, Managers: m, Clock: o.Clock},
+		Managers: m,
+		Go:       func(glances func(context.Context)) { go glances(ctx) },
 	}), cancel
 }

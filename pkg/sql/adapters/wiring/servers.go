@@ -35,7 +35,14 @@ func (s servers) Connect(ctx context.Context, key ag.Key, replica string, pod ag
 	return c, err
 }
 
-func (s servers) open(ctx context.Context, key ag.Key, replica string, pod ag.Pod, m material, password string) (mssql.Conn, error) {
+func (s servers) open(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	m material,
+	password string,
+) (mssql.Conn, error) {
 	port := pod.Port
 	if port == 0 {
 		port = v1alpha1.PortTDS
@@ -47,7 +54,11 @@ func (s servers) open(ctx context.Context, key ag.Key, replica string, pod ag.Po
 	return dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
-		TLS:      &tls.Config{RootCAs: m.servers, ServerName: state.HostName(key.Namespace, key.Name, replica), MinVersion: tls.VersionTLS12},
+		TLS: &tls.Config{
+			RootCAs:    m.servers,
+			ServerName: state.HostName(key.Namespace, key.Name, replica),
+			MinVersion: tls.VersionTLS12,
+		},
 	})
 }
 
@@ -61,7 +72,12 @@ type managers struct {
 	atRest bool
 }
 
-func (m managers) client(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (*managerapi.Client, managerapi.Peer, error) {
+func (m managers) client(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+) (*managerapi.Client, managerapi.Peer, error) {
 	get := m.credentials.get
 	if m.atRest {
 		get = m.credentials.known
@@ -72,8 +88,14 @@ func (m managers) client(ctx context.Context, key ag.Key, replica string, pod ag
 	}
 	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 	return &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots}, Dial: dial.DialContext, Kept: m.kept,
-	}, managerapi.Peer{Name: replica, Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)), PodUID: pod.UID}, nil
+			Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
+			Dial:        dial.DialContext,
+			Kept:        m.kept,
+		}, managerapi.Peer{
+			Name:    replica,
+			Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
+			PodUID:  pod.UID,
+		}, nil
 }
 
 // Status implements observe.Managers.

@@ -23,7 +23,11 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Data: data}
 	}
 	api := fake.NewClientBuilder().WithObjects(
-		secret("ag1-ca", map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM, v1alpha1.TrustedKey: company}),
+		secret("ag1-ca", map[string][]byte{
+			corev1.TLSCertKey:       certPEM,
+			corev1.TLSPrivateKeyKey: keyPEM,
+			v1alpha1.TrustedKey:     company,
+		}),
 		secret("ag1-operator", map[string][]byte{"password": []byte("x")}),
 	).Build()
 	c := &credentials{reader: api, clock: clocktesting.NewFakeClock(now), cached: map[ag.Key]cachedMaterial{}}
@@ -34,7 +38,10 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 	for name, x := range map[string]struct {
 		authority         []byte
 		servers, managers bool
-	}{"operator's": {authority: certPEM, servers: true, managers: true}, "company's": {authority: company, servers: true, managers: false}} {
+	}{
+		"operator's": {authority: certPEM, servers: true, managers: true},
+		"company's":  {authority: company, servers: true, managers: false},
+	} {
 		block, _ := pem.Decode(x.authority)
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {

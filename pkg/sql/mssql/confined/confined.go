@@ -1,7 +1,8 @@
 // Package confined is the one way in which statements that change something get into a user's database.
 //
-// Such a statement can run code that the users of the database have written, and SQL Server runs that code with the rights
-// of the session. So each batch gets a session of its own, which first gives up all rights outside of the database.
+// Such a statement can run code that the users of the database have written, and SQL Server runs that
+// code with the rights of the session. So each batch gets a session of its own, which first gives up all
+// rights outside of the database.
 package confined
 
 import (
@@ -22,8 +23,8 @@ const (
 	msgOwnerDiffers = 33009
 )
 
-// Exec runs the batches in a database, in their order and up to the first error. Where the session cannot be confined it
-// runs none of them, and the error has the reason [ag.ReasonDatabaseUnsafe].
+// Exec runs the batches in a database, in their order and up to the first error. Where the session cannot be confined
+// it runs none of them, and the error has the reason [ag.ReasonDatabaseUnsafe].
 //
 // Nothing confines a session to a TRUSTWORTHY database. There the batches run only if the database has no enabled DDL
 // trigger. That is enough for DDL; batches that change rows or hold a user's own T-SQL need a stricter rule here.
@@ -53,17 +54,21 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 		return fmt.Errorf("%s is not a user database that can be opened", database)
 	}
 	r := results[0].Row(0)
-	trustworthy, triggers, owner := r.Bool(tsql.EnteredTrustworthy), !r.Null(tsql.EnteredTrigger), r.Text(tsql.EnteredOwner)
+	trustworthy, triggers, owner := r.Bool(tsql.EnteredTrustworthy), !r.Null(tsql.EnteredTrigger),
+		r.Text(tsql.EnteredOwner)
 	if trustworthy && triggers {
-		return ag.NeedPerson(ag.ReasonDatabaseUnsafe, "the operator changes nothing in database %s, because the database is TRUSTWORTHY and its DDL trigger %s can then use "+
-			"rights on the whole server. Disable the trigger for the time of the change, or run: %s", database, r.Text(tsql.EnteredTrigger), tsql.SetTrustworthy(database, false))
+		return ag.NeedPerson(ag.ReasonDatabaseUnsafe,
+			"the operator changes nothing in database %s, because the database is TRUSTWORTHY and its DDL trigger "+
+				"%s can then use "+
+				"rights on the whole server. Disable the trigger for the time of the change, or run: %s",
+			database, r.Text(tsql.EnteredTrigger), tsql.SetTrustworthy(database, false))
 	}
 	err = c.Exec(ctx, tsql.BecomeOwner())
 	if !ownerUnknown(err) {
 		return err
 	}
-	// A restored database still names the owner that it had elsewhere. It is told the one that it has on this server, unless
-	// that statement can run a trigger, or lets code of a TRUSTWORTHY database use the rights of that owner.
+	// A restored database still names the owner that it had elsewhere. It is told the one that it has on this server,
+	// unless that statement can run a trigger, or lets code of a TRUSTWORTHY database use the rights of that owner.
 	if !trustworthy && !triggers && owner != "" {
 		if err = c.Exec(ctx, tsql.OwnDatabase(database, owner)); err == nil {
 			err = c.Exec(ctx, tsql.BecomeOwner())
@@ -72,8 +77,12 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 			return err
 		}
 	}
-	return ag.NeedPerson(ag.ReasonDatabaseUnsafe, "the operator changes nothing in database %s, because it works there as the owner, and the database names another owner "+
-		"than this server does, as after a restore (Msg %d). Check its DDL triggers, which may run with your rights, and give it an owner, for example: %s",
+	return ag.NeedPerson(ag.ReasonDatabaseUnsafe,
+		"the operator changes nothing in database %s, because it works there as the owner, "+
+			"and the database names another owner "+
+			"than this server does, as after a restore (Msg %d). Check its DDL triggers, "+
+			"which may run with your rights, "+
+			"and give it an owner, for example: %s",
 		database, mssql.AsError(err).Number, tsql.OwnDatabase(database, "sa"))
 }
 

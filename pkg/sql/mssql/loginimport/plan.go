@@ -45,14 +45,18 @@ func (s Step) Statement() tsql.Secret {
 // SQLLogins names the logins of a source that have a password, without the server's and the operator's own.
 func (s Server) SQLLogins() (names []string) {
 	for _, l := range s.Logins {
-		if l.Kind == ag.LoginSQL && l.SID != ag.SIDOfSA && l.SID != ag.SIDOfMonitoring && !objectsync.ReservedLogin(l.Name) {
+		if l.Kind == ag.LoginSQL &&
+			l.SID != ag.SIDOfSA &&
+			l.SID != ag.SIDOfMonitoring &&
+			!objectsync.ReservedLogin(l.Name) {
 			names = append(names, l.Name)
 		}
 	}
 	return names
 }
 
-// Plan decides about each name. With overwrite, a login that was imported before gets the source's password and state again.
+// Plan decides about each name. With overwrite, a login that was imported before gets the source's
+// password and state again.
 func Plan(source, target Server, names []string, overwrite bool) (steps []Step) {
 	for _, name := range names {
 		l := source.named(name)
@@ -60,7 +64,8 @@ func Plan(source, target Server, names []string, overwrite bool) (steps []Step) 
 			continue
 		}
 		why := obstacle(l, target)
-		if why == "" && slices.ContainsFunc(steps, func(s Step) bool { return s.Action != Refuse && target.same(s.Name, l.Name) }) {
+		if why == "" &&
+			slices.ContainsFunc(steps, func(s Step) bool { return s.Action != Refuse && target.same(s.Name, l.Name) }) {
 			why = "differs only in case from another chosen login, and the target takes both names for one"
 		}
 		if why != "" {
@@ -93,21 +98,26 @@ func obstacle(l *ag.Login, target Server) string {
 	case objectsync.ReservedLogin(l.Name):
 		return "has a name that belongs to SQL Server or to the operator"
 	case l.Kind == ag.LoginWindows || l.Kind == ag.LoginWindowsGroup:
-		return "is a Windows login, which has no password to copy; create a SQL login for the application, or set spec.activeDirectory and use login add"
+		return "is a Windows login, which has no password to copy; create a SQL login for the application, " +
+			"or set spec.activeDirectory and use login add"
 	case l.Kind != ag.LoginSQL:
 		return "is not a SQL login with a password"
 	case len(l.Hash) == 0:
 		return "has a password hash that --login cannot read; that needs CONTROL SERVER on the source"
 	case bytes.HasPrefix(l.Hash, sha1Hash) && len(l.Hash) == hashOf2000:
-		return "has a password hash of SQL Server 2000, which newer servers refuse; set its password again on the source"
+		return "has a password hash of SQL Server 2000, which newer servers refuse; " +
+			"set its password again on the source"
 	case bytes.HasPrefix(l.Hash, iteratedHash) && target.Major < major2025:
-		return "has a password hash of SQL Server 2025, and the target is older; upgrade the target, or create the login there with SID = 0x" + l.SID + " and its password"
+		return "has a password hash of SQL Server 2025, and the target is older; upgrade the target, " +
+			"or create the login there with SID = 0x" + l.SID + " and its password"
 	}
 	if x := target.named(l.Name); x != nil && x.SID != l.SID {
-		return "exists on the target with another SID, so the users of imported databases do not belong to it; drop or rename it there, or map the users to it with ALTER USER … WITH LOGIN"
+		return "exists on the target with another SID, so the users of imported databases do not belong to it; " +
+			"drop or rename it there, or map the users to it with ALTER USER … WITH LOGIN"
 	}
 	if x := target.find(func(x ag.Login) bool { return x.SID == l.SID }); x != nil && !target.same(x.Name, l.Name) {
-		return "has the same SID as login " + x.Name + " of the target, which the users of imported databases therefore belong to"
+		return "has the same SID as login " + x.Name +
+			" of the target, which the users of imported databases therefore belong to"
 	}
 	return ""
 }
@@ -121,7 +131,8 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 		left = append(left, "role "+role)
 	}
 	for _, p := range l.Permissions {
-		// Only what lets the login connect, and what restricts it, comes along: rights on this server reach the operator's files.
+		// Only what lets the login connect, and what restricts it, comes along: rights on this server
+		// reach the operator's files.
 		if p.On == "" && (p.State == "DENY" || (p.State == "GRANT" && p.Name == "CONNECT SQL")) {
 			s.Want.Permissions = append(s.Want.Permissions, p)
 		} else {
@@ -131,11 +142,15 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 	if len(left) > 0 {
 		s.Notes = append(s.Notes, "does not get its rights on the server: "+strings.Join(left, ", "))
 	}
-	if i := slices.IndexFunc(target.Databases, func(name string) bool { return target.same(name, l.Database) }); i >= 0 {
+	if i := slices.IndexFunc(target.Databases, func(name string) bool {
+		return target.same(name, l.Database)
+	}); i >= 0 {
 		s.Want.Database = target.Databases[i]
 	} else {
 		s.Want.Database = "master"
-		s.Notes = append(s.Notes, fmt.Sprintf("starts in master, because the target has no database %s; run this command again when it has", l.Database))
+		s.Notes = append(s.Notes, fmt.Sprintf(
+			"starts in master, because the target has no database %s; run this command again when it has", l.Database,
+		))
 	}
 	if l.Disabled {
 		s.Notes = append(s.Notes, "is disabled on the source")
@@ -170,7 +185,8 @@ func (s *Step) again(was ag.Login, overwrite bool) {
 		s.Want.CheckExpiration = source.CheckExpiration
 		s.Action = Change
 	case differs:
-		s.Notes = append(s.Notes, "keeps its password hash and settings, which differ from the source's; --overwrite replaces them")
+		s.Notes = append(s.Notes,
+			"keeps its password hash and settings, which differ from the source's; --overwrite replaces them")
 	}
 	if s.Want.Database != was.Database {
 		s.Action = Change

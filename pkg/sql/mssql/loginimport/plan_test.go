@@ -19,22 +19,53 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 	windows := login(`DOM\ann`, "0C")
 	strong.Roles = []string{"sysadmin"}
 	strong.Database = "missing"
-	strong.Permissions = []ag.ServerPermission{{State: "GRANT", Name: "CONTROL SERVER"}, {State: "DENY", Name: "VIEW ANY DATABASE"}}
+	strong.Permissions = []ag.ServerPermission{
+		{State: "GRANT", Name: "CONTROL SERVER"},
+		{State: "DENY", Name: "VIEW ANY DATABASE"},
+	}
 	moved.Database = "SHOP"
 	windows.Kind = ag.LoginWindows
 	source := Server{Logins: []ag.Login{
 		login("watcher", ag.SIDOfMonitoring, 2, 0),
-		strong, moved, windows, login("dba", "01", 2, 0), login("kubectl_mssql", "02", 2, 0), login("hidden", "03"), login("new", "04", 3, 0), login("old", "05", 1, 0),
-		login("taken", "06", 2, 0), login("renamed", "07", 2, 0), login("changed", "08", 2, 0, 1), login("ancient", "09", append([]byte{1, 0}, make([]byte, 44)...)...),
+		strong,
+		moved,
+		windows,
+		login("dba", "01", 2, 0),
+		login("kubectl_mssql", "02", 2, 0),
+		login("hidden", "03"),
+		login("new", "04", 3, 0),
+		login("old", "05", 1, 0),
+		login("taken", "06", 2, 0),
+		login("renamed", "07", 2, 0),
+		login("changed", "08", 2, 0, 1),
+		login("ancient", "09", append([]byte{1, 0}, make([]byte, 44)...)...),
 	}}
-	target := Server{Major: 16, Databases: []string{"master", "shop"}, Logins: []ag.Login{
-		login("TAKEN", "FF", 2, 0), login("other", "07", 2, 0), login("changed", "08", 2, 0, 2), login("moved", "0B", 2, 0),
-	}}
+	target := Server{
+		Major:     16,
+		Databases: []string{"master", "shop"},
+		Logins: []ag.Login{
+			login("TAKEN", "FF", 2, 0),
+			login("other", "07", 2, 0),
+			login("changed", "08", 2, 0, 2),
+			login("moved", "0B", 2, 0),
+		},
+	}
 	for name, want := range map[string]string{
-		"absent": "refuse [is not a login", "dba": "refuse [is the administrator", "kubectl_mssql": "refuse [has a name", `dom\ann`: "refuse [is a Windows",
-		"hidden": "CONTROL SERVER", "new": "refuse [has a password hash of SQL Server 2025", "ancient": "SQL Server 2000", "old": "create [has a weak",
-		"taken": "refuse [exists on the target with another SID", "renamed": "refuse [has the same SID as login other", "changed": "keep [keeps its password",
-		"watcher": "refuse [is the monitoring login", "moved": "change []", "strong": "create [does not get its rights on the server: role sysadmin, GRANT CONTROL SERVER starts in master",
+		"absent":        "refuse [is not a login",
+		"dba":           "refuse [is the administrator",
+		"kubectl_mssql": "refuse [has a name",
+		`dom\ann`:       "refuse [is a Windows",
+		"hidden":        "CONTROL SERVER",
+		"new":           "refuse [has a password hash of SQL Server 2025",
+		"ancient":       "SQL Server 2000",
+		"old":           "create [has a weak",
+		"taken":         "refuse [exists on the target with another SID",
+		"renamed":       "refuse [has the same SID as login other",
+		"changed":       "keep [keeps its password",
+		"watcher":       "refuse [is the monitoring login",
+		"moved":         "change []",
+		"strong": "create [does not get its rights on the server: role sysadmin, " +
+			"GRANT CONTROL SERVER starts in master",
 	} {
 		steps := Plan(source, target, []string{name}, false)
 		if got := fmt.Sprint(steps[0].Action, " ", steps[0].Notes); !strings.Contains(got, want) {
@@ -42,7 +73,10 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 		}
 	}
 	steps := Plan(source, target, []string{"strong", "changed", "STRONG"}, true)
-	if text := steps[0].Statement().Text(); len(steps) != 2 || strings.Contains(text, "sysadmin") || strings.Contains(text, "CONTROL") || !strings.Contains(text, "DENY VIEW ANY") {
+	if text := steps[0].Statement().Text(); len(steps) != 2 ||
+		strings.Contains(text, "sysadmin") ||
+		strings.Contains(text, "CONTROL") ||
+		!strings.Contains(text, "DENY VIEW ANY") {
 		t.Errorf("%d steps; the first sends %s", len(steps), text)
 	}
 	if text := steps[1].Statement().Text(); !strings.Contains(text, "0x020001 HASHED") {

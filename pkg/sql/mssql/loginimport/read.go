@@ -1,4 +1,5 @@
-// Package loginimport copies chosen logins from another server with their SIDs and password hashes. The source is only read.
+// Package loginimport copies chosen logins from another server with their SIDs and password hashes. The
+// source is only read.
 package loginimport
 
 import (
@@ -36,9 +37,15 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 	for i, row := range results[0].All() {
 		index[row.Int("principal_id")] = i
 		s.Logins = append(s.Logins, ag.Login{
-			Name: row.Text("name"), Kind: ag.LoginKind(strings.TrimSpace(row.Text("type"))), SID: strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
-			Hash: row.Bytes("password_hash"), Disabled: row.Bool("is_disabled"), CheckPolicy: row.Bool("is_policy_checked"),
-			CheckExpiration: row.Bool("is_expiration_checked"), Database: row.Text("default_database_name"), Language: row.Text("default_language_name"),
+			Name:            row.Text("name"),
+			Kind:            ag.LoginKind(strings.TrimSpace(row.Text("type"))),
+			SID:             strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
+			Hash:            row.Bytes("password_hash"),
+			Disabled:        row.Bool("is_disabled"),
+			CheckPolicy:     row.Bool("is_policy_checked"),
+			CheckExpiration: row.Bool("is_expiration_checked"),
+			Database:        row.Text("default_database_name"),
+			Language:        row.Text("default_language_name"),
 		})
 	}
 	for _, row := range results[1].All() {
@@ -48,7 +55,11 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 	}
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Int("grantee_principal_id")]; ok {
-			s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{State: row.Text("state_desc"), Name: row.Text("permission_name"), On: row.Text("on_name")})
+			s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
+				State: row.Text("state_desc"),
+				Name:  row.Text("permission_name"),
+				On:    row.Text("on_name"),
+			})
 		}
 	}
 	for _, row := range results[3].All() {

@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Record is what a database keeps of its init scripts. The owner of the database can write it, so it proves nothing that
-// would give that owner a right: at worst it lets a person drop this database, which its owner can do too.
+// Record is what a database keeps of its init scripts. The owner of the database can write it, so it proves nothing
+// that would give that owner a right: at worst it lets a person drop this database, which its owner can do too.
 type Record struct {
 	ag.InitReport
 	// Created is the database's create_date. A restored copy has another one.
@@ -26,8 +26,13 @@ const longestRun = 253
 // Parse returns nil for a text that is not a record.
 func Parse(text string) *Record {
 	var r Record
-	if json.Unmarshal([]byte(text), &r) != nil || r.Run == "" || len(r.Run) > longestRun || len(r.Digests) > MostScripts ||
-		r.Ended < 0 || r.Started < r.Ended || r.Started > len(r.Digests) {
+	if json.Unmarshal([]byte(text), &r) != nil ||
+		r.Run == "" ||
+		len(r.Run) > longestRun ||
+		len(r.Digests) > MostScripts ||
+		r.Ended < 0 ||
+		r.Started < r.Ended ||
+		r.Started > len(r.Digests) {
 		return nil
 	}
 	return &r
@@ -38,7 +43,8 @@ func (r *Record) String() string {
 	return string(b)
 }
 
-// Finished reports whether all scripts have ended. A record without scripts is that of a run that was interrupted at once.
+// Finished reports whether all scripts have ended. A record without scripts is that of a run that was
+// interrupted at once.
 func (r *Record) Finished() bool { return r.Ended > 0 && r.Ended == len(r.Digests) }
 
 // Report returns the state of a database with this record, which can be nil.

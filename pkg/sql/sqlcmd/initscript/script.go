@@ -1,5 +1,5 @@
-// Package initscript reads the init scripts of a database, and the record that the database keeps of them. The plugin, the
-// operator and the instance manager all use it, so that they refuse the same scripts.
+// Package initscript reads the init scripts of a database, and the record that the database keeps of them. The plugin,
+// the operator and the instance manager all use it, so that they refuse the same scripts.
 package initscript
 
 import (
@@ -58,7 +58,10 @@ func Read(database string, content []byte) (Script, error) {
 		}
 		return Script{}, r
 	}
-	reader := &sqlcmd.Reader{Variables: &sqlcmd.Variables{Most: MostBytes}, Open: func(string, string) (sqlcmd.Source, error) { return sqlcmd.Source{}, errInclude }}
+	reader := &sqlcmd.Reader{
+		Variables: &sqlcmd.Variables{Most: MostBytes},
+		Open:      func(string, string) (sqlcmd.Source, error) { return sqlcmd.Source{}, errInclude },
+	}
 	batches, err := reader.Read("the script", text)
 	if err != nil {
 		return Script{}, unreadable(err)
@@ -75,7 +78,12 @@ func Read(database string, content []byte) (Script, error) {
 }
 
 func unreadable(err error) *Refusal {
-	r := &Refusal{Line: 1, Detail: err, Why: "has a sqlcmd command that cannot run, or a variable that is not defined; init scripts can use GO, :setvar, :on error, :reset and :quit"}
+	r := &Refusal{
+		Line:   1,
+		Detail: err,
+		Why: "has a sqlcmd command that cannot run, or a variable that is not defined; init scripts can use GO, " +
+			":setvar, :on error, :reset and :quit",
+	}
 	if e, ok := errors.AsType[*sqlcmd.Error](err); ok {
 		r.Line = e.Line
 		r.Detail = e.Err
@@ -91,17 +99,29 @@ func unreadable(err error) *Refusal {
 	return r
 }
 
-// staysInside refuses what scripts for a whole server begin with. It explains; the rights of the session are what confines.
+// staysInside refuses what scripts for a whole server begin with. It explains; the rights of the session
+// are what confines.
 func staysInside(database string, b Batch) error {
-	const head = "; the operator creates the database and runs the script in it. In a script from Management Studio, remove everything above the last USE before the first object"
+	const head = "; the operator creates the database and runs the script in it. In a script from Management Studio, " +
+		"remove everything above the last USE before the first object"
 	var before [2]sqlcmd.Word
 	for w := range sqlcmd.Words(b.Text) {
 		last := before[1]
 		switch {
 		case last.Is("USE") && !w.Is("HINT") && !w.Is("PLAN") && !strings.EqualFold(w.Text, database):
-			return &Refusal{Line: b.Line(last.Line), Why: "changes to another database than " + database + " with USE" + head}
-		// GRANT CREATE DATABASE and CREATE DATABASE SCOPED CREDENTIAL, AUDIT SPECIFICATION and ENCRYPTION KEY are others.
-		case (before[0].Is("CREATE") || before[0].Is("DROP")) && last.Is("DATABASE") && !w.Is("SCOPED") && !w.Is("AUDIT") && !w.Is("ENCRYPTION") && !w.Is("DDL") && !w.Is("TO"):
+			return &Refusal{
+				Line: b.Line(last.Line),
+				Why:  "changes to another database than " + database + " with USE" + head,
+			}
+		// GRANT CREATE DATABASE and CREATE DATABASE SCOPED CREDENTIAL, AUDIT SPECIFICATION and ENCRYPTION
+		// KEY are others.
+		case (before[0].Is("CREATE") || before[0].Is("DROP")) &&
+			last.Is("DATABASE") &&
+			!w.Is("SCOPED") &&
+			!w.Is("AUDIT") &&
+			!w.Is("ENCRYPTION") &&
+			!w.Is("DDL") &&
+			!w.Is("TO"):
 			return &Refusal{Line: b.Line(last.Line), Why: "creates or drops a database" + head}
 		}
 		before = [2]sqlcmd.Word{last, w}

@@ -30,7 +30,9 @@ func TestRead_RefusesWithALineAndWithoutTheText(t *testing.T) {
 
 func TestRead_TakesWhatStaysInside(t *testing.T) {
 	t.Setenv("HOME", "/hidden")
-	s, err := Read("My ]Shop", []byte("USE [my ]]shop]\n-- USE master\nSELECT 'USE x', [use], a.reuse, '$(HOME)' OPTION (USE HINT ('x'))\nCREATE DATABASE SCOPED CREDENTIAL c\nGO 5\n"))
+	s, err := Read("My ]Shop", []byte("USE [my ]]shop]\n-- USE master\n"+
+		"SELECT 'USE x', [use], a.reuse, '$(HOME)' OPTION (USE HINT ('x'))\n"+
+		"CREATE DATABASE SCOPED CREDENTIAL c\nGO 5\n"))
 	if err != nil || len(s.Batches) != 1 || s.Batches[0].Count != 5 || strings.Contains(s.Batches[0].Text, "hidden") {
 		t.Errorf("%+v, %v", s, err)
 	}

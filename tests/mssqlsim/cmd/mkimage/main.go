@@ -45,7 +45,9 @@ func run(args []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		return replace(*target, func(w io.Writer) error { return operatorimage.WriteArchive(w, manifests.Default().Image, product) })
+		return replace(*target, func(w io.Writer) error {
+			return operatorimage.WriteArchive(w, manifests.Default().Image, product)
+		})
 	case "oci":
 		amd64 := fs.String("amd64", "", "the kubectl-mssql binary for linux/amd64")
 		arm64 := fs.String("arm64", "", "the kubectl-mssql binary for linux/arm64")
@@ -56,7 +58,9 @@ func run(args []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		return replace(*target, func(w io.Writer) error { return operatorimage.WriteOCIArchive(w, manifests.Default().Image, index) })
+		return replace(*target, func(w io.Writer) error {
+			return operatorimage.WriteOCIArchive(w, manifests.Default().Image, index)
+		})
 	case "server":
 		var f image.SimulatorFiles
 		fs.StringVar(&f.SQLServr, "sqlservr", "", "the simulated sqlservr")

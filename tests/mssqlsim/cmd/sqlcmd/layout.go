@@ -212,7 +212,19 @@ func text(v any, c column) string {
 		switch c.typ {
 		case "UNIQUEIDENTIFIER":
 			if len(v) == 16 {
-				return fmt.Sprintf("%02X%02X%02X%02X-%02X%02X-%02X%02X-%X-%X", v[3], v[2], v[1], v[0], v[5], v[4], v[7], v[6], v[8:10], v[10:])
+				return fmt.Sprintf(
+					"%02X%02X%02X%02X-%02X%02X-%02X%02X-%X-%X",
+					v[3],
+					v[2],
+					v[1],
+					v[0],
+					v[5],
+					v[4],
+					v[7],
+					v[6],
+					v[8:10],
+					v[10:],
+				)
 			}
 		case "DECIMAL", "NUMERIC", "MONEY":
 			return withoutZero(string(v))

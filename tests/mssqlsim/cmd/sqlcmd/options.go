@@ -43,9 +43,19 @@ func (e usageError) Error() string { return string(e) }
 // the value attached or in the next argument.
 func parseOptions(args []string, env func(string) string) (options, error) {
 	o := options{
-		server: env("SQLCMDSERVER"), user: env("SQLCMDUSER"), password: env("SQLCMDPASSWORD"), database: env("SQLCMDDBNAME"),
-		encrypt: "true", separator: " ", fixedWidth: -1, maxWidth: -1, loginTimeout: 8 * time.Second,
-		variables: map[string]string{}, errorsTo: -1, width: 80, app: "SQLCMD",
+		server:       env("SQLCMDSERVER"),
+		user:         env("SQLCMDUSER"),
+		password:     env("SQLCMDPASSWORD"),
+		database:     env("SQLCMDDBNAME"),
+		encrypt:      "true",
+		separator:    " ",
+		fixedWidth:   -1,
+		maxWidth:     -1,
+		loginTimeout: 8 * time.Second,
+		variables:    map[string]string{},
+		errorsTo:     -1,
+		width:        80,
+		app:          "SQLCMD",
 	}
 	if o.server == "" {
 		o.server = "."
@@ -74,7 +84,10 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 			}
 			n, err := strconv.Atoi(s)
 			if err != nil || n < low || n > high {
-				return 0, usageError(fmt.Sprintf("'-%c %s': value must be greater than or equal to %d and less than or equal to %d.", letter, s, low, high))
+				return 0, usageError(fmt.Sprintf(
+					"'-%c %s': value must be greater than or equal to %d and less than or equal to %d.",
+					letter, s, low, high,
+				))
 			}
 			return n, nil
 		}

@@ -36,7 +36,8 @@ func run(ctx context.Context, args []string, env func(string) string, stdin io.R
 	if o.output != "" {
 		f, err := os.Create(o.output)
 		if err != nil {
-			fmt.Fprintf(stderr, "Sqlcmd: Error: Error occurred while opening or operating on file %s (Reason: %v).\n", o.output, err)
+			fmt.Fprintf(stderr, "Sqlcmd: Error: Error occurred while opening or operating on file %s (Reason: %v).\n",
+				o.output, err)
 			return 1
 		}
 		defer func() { _ = f.Close() }()
@@ -78,7 +79,9 @@ func (c *client) session(ctx context.Context, stdin io.Reader) int {
 			for _, x := range m.All { // why, and then that the login failed
 				c.say("%s.", x.Message)
 			}
-		case errors.Is(err, os.ErrDeadlineExceeded), errors.Is(err, context.DeadlineExceeded), strings.Contains(err.Error(), "i/o timeout"):
+		case errors.Is(err, os.ErrDeadlineExceeded),
+			errors.Is(err, context.DeadlineExceeded),
+			strings.Contains(err.Error(), "i/o timeout"):
 			c.say("Login timeout expired.")
 		case strings.Contains(err.Error(), "x509:"):
 			c.say("SSL Provider: [error:0A000086:SSL routines::certificate verify failed:self-signed certificate].")
@@ -91,7 +94,11 @@ func (c *client) session(ctx context.Context, stdin io.Reader) int {
 	}
 	defer closeAll()
 
-	s := &script{variables: c.o.variables, noVariables: c.o.noVariables, onErrorExit: func(exit bool) { c.o.exitOnError = exit }}
+	s := &script{
+		variables:   c.o.variables,
+		noVariables: c.o.noVariables,
+		onErrorExit: func(exit bool) { c.o.exitOnError = exit },
+	}
 	if c.o.echo {
 		s.echo = c.out
 	}

@@ -60,7 +60,9 @@ func (s *script) consume(r io.Reader) (stop bool, err error) {
 				times := 1
 				if m[1] != "" {
 					if times, err = strconv.Atoi(m[1]); err != nil {
-						return true, scriptError("A fatal scripting error occurred. Incorrect syntax was encountered while parsing GO.")
+						return true, scriptError(
+							"A fatal scripting error occurred. Incorrect syntax was encountered while parsing GO.",
+						)
 					}
 				}
 				if stop, err = s.flush(times); stop || err != nil {
@@ -116,9 +118,13 @@ func (s *script) command(line string) (handled, stop bool, err error) {
 		return true, false, nil
 	case ":setvar":
 		if len(fields) < 2 {
-			return true, true, scriptError("A fatal scripting error occurred. Incorrect syntax was encountered while parsing :setvar.")
+			return true, true, scriptError(
+				"A fatal scripting error occurred. Incorrect syntax was encountered while parsing :setvar.",
+			)
 		}
-		value := strings.TrimSpace(strings.TrimSpace(line[strings.Index(strings.ToLower(line), ":setvar")+len(":setvar"):])[len(fields[1]):])
+		value := strings.TrimSpace(strings.TrimSpace(
+			line[strings.Index(strings.ToLower(line), ":setvar")+len(":setvar"):],
+		)[len(fields[1]):])
 		if len(fields) == 2 {
 			delete(s.variables, strings.ToLower(fields[1]))
 			return true, false, nil

@@ -17,13 +17,14 @@ import (
 // refusedWith waits for a login that the server answers with this number.
 func refusedWith(ctx context.Context, t *testing.T, db *sql.DB, number int32) {
 	t.Helper()
-	if err := simserver.Poll(ctx, "a login is refused with "+strconv.Itoa(int(number)), func(ctx context.Context) (bool, error) {
-		err := db.PingContext(ctx)
-		if simserver.Number(err) == number {
-			return true, nil
-		}
-		return false, err
-	}); err != nil {
+	if err := simserver.Poll(ctx, "a login is refused with "+strconv.Itoa(int(number)),
+		func(ctx context.Context) (bool, error) {
+			err := db.PingContext(ctx)
+			if simserver.Number(err) == number {
+				return true, nil
+			}
+			return false, err
+		}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -72,7 +73,8 @@ func TestMasterDataFile_AtANewPathBeginsAnew(t *testing.T) {
 	databases := func() int {
 		t.Helper()
 		var n int
-		if err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM sys.databases WHERE name = 'app'").Scan(&n); err != nil {
+		if err := db.QueryRowContext(ctx,
+			"SELECT COUNT(*) FROM sys.databases WHERE name = 'app'").Scan(&n); err != nil {
 			t.Fatal(err)
 		}
 		return n
@@ -104,7 +106,9 @@ func TestCiphers_WithoutECDHELockGoOut(t *testing.T) {
 	if err := os.MkdirAll(p.root, 0o770); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(p.root, "mssql.conf"), []byte("[network]\ntlsciphers = AES256-GCM-SHA384:AES128-SHA\n"), 0o600); err != nil {
+	if err := os.WriteFile(
+		filepath.Join(p.root, "mssql.conf"), []byte("[network]\ntlsciphers = AES256-GCM-SHA384:AES128-SHA\n"), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	p.start(t)
@@ -162,7 +166,11 @@ func TestDump_DelaysTheEndOfTheFirstProcess(t *testing.T) {
 			if err := os.MkdirAll(p.root, 0o770); err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(filepath.Join(p.root, "mssql.conf"), []byte("[coredump]\ndisablecoredump = "+strconv.FormatBool(off)+"\n"), 0o600); err != nil {
+			if err := os.WriteFile(
+				filepath.Join(p.root, "mssql.conf"),
+				[]byte("[coredump]\ndisablecoredump = "+strconv.FormatBool(off)+"\n"),
+				0o600,
+			); err != nil {
 				t.Fatal(err)
 			}
 			p.start(t)
@@ -186,7 +194,9 @@ func TestDump_DelaysTheEndOfTheFirstProcess(t *testing.T) {
 				}
 				return
 			}
-			if err := simserver.Poll(ctx, "a dump is there", func(context.Context) (bool, error) { return dumps() == 1, nil }); err != nil {
+			if err := simserver.Poll(ctx, "a dump is there", func(context.Context) (bool, error) {
+				return dumps() == 1, nil
+			}); err != nil {
 				t.Fatal(err)
 			}
 			select {
@@ -200,7 +210,9 @@ func TestDump_DelaysTheEndOfTheFirstProcess(t *testing.T) {
 
 func TestFatal_EndsWithItsTextAndCode(t *testing.T) {
 	t.Parallel()
-	p := newProcess(t, "alone", "MSSQLSIM_FATAL=This program has encountered a fatal error and cannot continue running.", "MSSQLSIM_FATAL_CODE=139")
+	p := newProcess(t, "alone",
+		"MSSQLSIM_FATAL=This program has encountered a fatal error and cannot continue running.",
+		"MSSQLSIM_FATAL_CODE=139")
 	p.start(t)
 	_ = p.wait()
 	if code := p.cmd.ProcessState.ExitCode(); code != 139 || !strings.Contains(p.out.String(), "fatal error") {

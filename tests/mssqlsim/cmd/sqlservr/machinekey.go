@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 )
 
-// machineKey is the digest of the volume's machine key, which a start makes if there is none. It is "" if the file cannot
-// be read or made.
+// machineKey is the digest of the volume's machine key, which a start makes if there is none. It is "" if the file
+// cannot be read or made.
 func machineKey(root string) string {
 	path := filepath.Join(root, "secrets", "machine-key")
 	key, err := os.ReadFile(path)

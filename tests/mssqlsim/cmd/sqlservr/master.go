@@ -132,8 +132,13 @@ func (x *scripts) refuse(user string) *engine.Error {
 	if !x.running.Load() {
 		return nil
 	}
-	return &engine.Error{Number: 18401, Class: 14, State: 1,
-		Message: fmt.Sprintf("Login failed for user '%s'. Reason: Server is in script upgrade mode. Only administrator can connect at this time.", user)}
+	return &engine.Error{
+		Number: 18401,
+		Class:  14,
+		State:  1,
+		Message: fmt.Sprintf("Login failed for user '%s'. Reason: Server is in script upgrade mode. "+
+			"Only administrator can connect at this time.", user),
+	}
 }
 
 // nobodysPassword is sa's before the configured one is set.
@@ -147,7 +152,8 @@ func setSA(ctx context.Context, srv *simserver.Server, before, password string) 
 	}
 	defer session.Close()
 	var results tsql.Results
-	if err := session.Execute(ctx, "ALTER LOGIN sa WITH PASSWORD = N'"+quoted(password)+"'", nil, &results); err != nil {
+	if err := session.Execute(ctx, "ALTER LOGIN sa WITH PASSWORD = N'"+quoted(password)+"'",
+		nil, &results); err != nil {
 		return err
 	}
 	return results.Err()

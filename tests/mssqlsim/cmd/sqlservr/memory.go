@@ -32,7 +32,9 @@ func memoryMB(read func(string) ([]byte, error), seesV2 bool) int {
 	if b, err := read("/proc/meminfo"); err == nil {
 		for line := range strings.SplitSeq(string(b), "\n") {
 			if rest, ok := strings.CutPrefix(line, "MemTotal:"); ok {
-				if n, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64); err == nil {
+				if n, err := strconv.ParseInt(
+					strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64,
+				); err == nil {
 					take(n >> 10)
 				}
 			}

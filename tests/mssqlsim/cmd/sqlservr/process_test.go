@@ -75,14 +75,23 @@ func newProcess(t *testing.T, name string, env ...string) *process {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &process{name: name, root: filepath.Join(t.TempDir(), "volume"), port: p[0], endpointPort: p[1], env: env, out: &output{}}
+	return &process{
+		name:         name,
+		root:         filepath.Join(t.TempDir(), "volume"),
+		port:         p[0],
+		endpointPort: p[1],
+		env:          env,
+		out:          &output{},
+	}
 }
 
 func (p *process) start(t *testing.T) {
 	t.Helper()
 	p.cmd = exec.Command("/bin/sh", append([]string{"-c", p.shell + ` exec "$0" "$@"`, os.Args[0]}, p.args...)...)
-	p.cmd.Env = append(os.Environ(), asProcess+"=1", "ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD="+saPassword, "MSSQL_ENABLE_HADR=1",
-		"MSSQL_IP_ADDRESS=127.0.0.1", "MSSQL_TCP_PORT="+strconv.Itoa(p.port), "MSSQLSIM_DAC_PORT=0", "MSSQLSIM_ROOT="+p.root,
+	p.cmd.Env = append(os.Environ(), asProcess+"=1", "ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD="+saPassword,
+		"MSSQL_ENABLE_HADR=1",
+		"MSSQL_IP_ADDRESS=127.0.0.1", "MSSQL_TCP_PORT="+strconv.Itoa(p.port), "MSSQLSIM_DAC_PORT=0",
+		"MSSQLSIM_ROOT="+p.root,
 		"MSSQLSIM_SERVER_NAME="+p.name, "MSSQLSIM_START_SECONDS=0.1", "MSSQLSIM_MEMORY_MB=4096", "TZ=UTC")
 	p.cmd.Env = append(p.cmd.Env, p.env...)
 	p.cmd.Stdout = p.out
@@ -115,7 +124,9 @@ func (p *process) kill() {
 func (p *process) db(t *testing.T) *sql.DB {
 	t.Helper()
 	u := url.URL{
-		Scheme: "sqlserver", User: url.UserPassword("sa", saPassword), Host: "127.0.0.1:" + strconv.Itoa(p.port),
+		Scheme:   "sqlserver",
+		User:     url.UserPassword("sa", saPassword),
+		Host:     "127.0.0.1:" + strconv.Itoa(p.port),
 		RawQuery: url.Values{"TrustServerCertificate": {"true"}, "dial timeout": {"3"}}.Encode(),
 	}
 	db, err := sql.Open("sqlserver", u.String())
@@ -164,7 +175,10 @@ func TestProcess_StopsCleanlyOnSIGTERM(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"SQL Server is now ready for client connections", "SQL Server is terminating because of a system shutdown"} {
+	for _, want := range []string{
+		"SQL Server is now ready for client connections",
+		"SQL Server is terminating because of a system shutdown",
+	} {
 		if !bytes.Contains(log, []byte(want)) || !strings.Contains(p.out.String(), want) {
 			t.Errorf("the error log or stdout lacks %q", want)
 		}
@@ -272,7 +286,10 @@ func newTrio(ctx context.Context, t *testing.T) *trio {
 		p.start(t)
 		g.procs = append(g.procs, p)
 		g.reps = append(g.reps, simserver.Replica{
-			Name: p.name, EndpointURL: "TCP://127.0.0.1:" + strconv.Itoa(p.endpointPort), EndpointPort: p.endpointPort, DB: p.db(t),
+			Name:         p.name,
+			EndpointURL:  "TCP://127.0.0.1:" + strconv.Itoa(p.endpointPort),
+			EndpointPort: p.endpointPort,
+			DB:           p.db(t),
 		})
 	}
 	for _, r := range g.reps {
@@ -305,7 +322,8 @@ func (g *trio) promote(ctx context.Context, dead int) int {
 			continue
 		}
 		var n int64
-		if err := g.reps[i].DB.QueryRowContext(ctx, "SELECT sequence_number FROM sys.availability_groups WHERE name = 'ag1'").Scan(&n); err != nil {
+		if err := g.reps[i].DB.QueryRowContext(ctx,
+			"SELECT sequence_number FROM sys.availability_groups WHERE name = 'ag1'").Scan(&n); err != nil {
 			g.t.Fatalf("sequence number of %s: %v", g.reps[i].Name, err)
 		}
 		switch {
@@ -362,22 +380,23 @@ func (g *trio) heal(ctx context.Context, primary int) {
 func (g *trio) rows(ctx context.Context, i int) map[int]bool {
 	g.t.Helper()
 	out := map[int]bool{}
-	if err := simserver.Poll(ctx, "the table of "+g.reps[i].Name+" can be read", func(ctx context.Context) (bool, error) {
-		rows, err := g.reps[i].DB.QueryContext(ctx, "SELECT id FROM d.dbo.t")
-		if err != nil {
-			return false, err
-		}
-		defer func() { _ = rows.Close() }()
-		clear(out)
-		for rows.Next() {
-			var id int
-			if err := rows.Scan(&id); err != nil {
+	if err := simserver.Poll(ctx, "the table of "+g.reps[i].Name+" can be read",
+		func(ctx context.Context) (bool, error) {
+			rows, err := g.reps[i].DB.QueryContext(ctx, "SELECT id FROM d.dbo.t")
+			if err != nil {
 				return false, err
 			}
-			out[id] = true
-		}
-		return rows.Err() == nil, rows.Err()
-	}); err != nil {
+			defer func() { _ = rows.Close() }()
+			clear(out)
+			for rows.Next() {
+				var id int
+				if err := rows.Scan(&id); err != nil {
+					return false, err
+				}
+				out[id] = true
+			}
+			return rows.Err() == nil, rows.Err()
+		}); err != nil {
 		g.t.Fatal(err)
 	}
 	return out
@@ -419,7 +438,8 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 					close(wrote)
 				}
 				id := int(next.Add(1))
-				if _, err := g.reps[primary].DB.ExecContext(stop, fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d)", id)); err == nil {
+				if _, err := g.reps[primary].DB.ExecContext(stop,
+					fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d)", id)); err == nil {
 					acknowledged[id] = true
 				} else if victim == primary {
 					break
@@ -431,15 +451,17 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 		case <-ctx.Done():
 			t.Fatal("the writer came to no end")
 		}
-		t.Logf("round %d: kill %s (primary is %s) after %d writes", round, g.reps[victim].Name, g.reps[primary].Name, after)
+		t.Logf("round %d: kill %s (primary is %s) after %d writes",
+			round, g.reps[victim].Name, g.reps[primary].Name, after)
 		g.procs[victim].kill()
 		if victim != primary {
 			// With one secondary left and a commit quorum of 1 the writes go on.
 			before := next.Load()
-			if err := simserver.Poll(ctx, "writes go on without "+g.reps[victim].Name, func(ctx context.Context) (bool, error) {
-				_, err := g.reps[primary].DB.ExecContext(ctx, "SELECT 1")
-				return next.Load() > before+2, err
-			}); err != nil && !errors.Is(err, context.Canceled) {
+			if err := simserver.Poll(ctx, "writes go on without "+g.reps[victim].Name,
+				func(ctx context.Context) (bool, error) {
+					_, err := g.reps[primary].DB.ExecContext(ctx, "SELECT 1")
+					return next.Load() > before+2, err
+				}); err != nil && !errors.Is(err, context.Canceled) {
 				t.Error(err)
 			}
 		}
@@ -478,7 +500,8 @@ func TestGroup_PlannedFailoverMovesThePrimary(t *testing.T) {
 	if _, err := g.reps[0].DB.ExecContext(ctx, "INSERT INTO d.dbo.t VALUES (2)"); err == nil {
 		t.Error("a replica that was taken offline takes a write")
 	}
-	if _, err := g.reps[2].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 FAILOVER"); simserver.Number(err) != 47104 {
+	if _, err := g.reps[2].DB.ExecContext(ctx,
+		"ALTER AVAILABILITY GROUP ag1 FAILOVER"); simserver.Number(err) != 47104 {
 		t.Errorf("FAILOVER without the key: %v, want 47104", err)
 	}
 	if err := simserver.Failover(ctx, g.reps[2].DB, "ag1"); err != nil {

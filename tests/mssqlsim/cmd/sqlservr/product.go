@@ -94,7 +94,8 @@ func passwordProblem(password string) string {
 	case n > 128:
 		return "the password is too long: it must be at most 128 characters"
 	case upper+lower+digit+symbol < 3:
-		return "the password is not complex enough: it needs characters of three of the four sets upper case, lower case, digits and symbols"
+		return "the password is not complex enough: it needs characters of three of the four sets upper case, " +
+			"lower case, digits and symbols"
 	default:
 		return ""
 	}
@@ -132,7 +133,8 @@ func timings(scale, list string) (engine.Timings, error) {
 // assign sets readings or times from Name=value,….
 func assign(what, list string, target interface {
 	Set(name, value string) error
-}) error {
+},
+) error {
 	for item := range strings.SplitSeq(list, ",") {
 		item = strings.TrimSpace(item)
 		if item == "" {

@@ -78,7 +78,8 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 		return exitRefused
 	}
 	if cut {
-		line(log, "Server", fmt.Sprintf("The host name has more than %d characters; the server name is cut to %s.", maxServerName, name))
+		line(log, "Server", fmt.Sprintf("The host name has more than %d characters; the server name is cut to %s.",
+			maxServerName, name))
 	}
 	if s.fatal != "" {
 		line(log, "Server", s.fatal)
@@ -170,7 +171,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 func refusal(s *settings) string {
 	if !s.eula {
 		return "The SQL Server End-User License Agreement (EULA) must be accepted before SQL Server can start.\n" +
-			"Accept it with the environment variable ACCEPT_EULA=Y, the argument --accept-eula or accepteula = Y in mssql.conf.\n" +
+			"Accept it with the environment variable ACCEPT_EULA=Y, the argument --accept-eula or accepteula = Y " +
+			"in mssql.conf.\n" +
 			"(This is a simulated server for tests, which asks as the product does.)"
 	}
 	memory := s.memoryMB
@@ -178,7 +180,10 @@ func refusal(s *settings) string {
 		memory = machineMemoryMB(s)
 	}
 	if memory != 0 && memory < minMemoryMB {
-		return fmt.Sprintf("sqlservr: This program requires a machine with at least %d megabytes of memory. This one has %d.", minMemoryMB, memory)
+		return fmt.Sprintf(
+			"sqlservr: This program requires a machine with at least %d megabytes of memory. This one has %d.",
+			minMemoryMB, memory,
+		)
 	}
 	s.memoryMB = memory
 	system := filepath.Join(s.root, ".system")
@@ -211,7 +216,10 @@ func certificate(s *settings, log io.Writer) (tls.Certificate, error) {
 		line(log, "Server", none)
 		return tls.Certificate{}, nil
 	}
-	line(log, "Server", fmt.Sprintf("The certificate [Certificate File:'%s', Private Key File:'%s'] was successfully loaded for encryption.", s.tlsCert, s.tlsKey))
+	line(log, "Server", fmt.Sprintf(
+		"The certificate [Certificate File:'%s', Private Key File:'%s'] was successfully loaded for encryption.",
+		s.tlsCert, s.tlsKey,
+	))
 	return c, nil
 }
 
@@ -233,18 +241,38 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 		limit = s.memoryLimitMB
 	}
 	config := simserver.Config{
-		Dir:         s.root,
-		Address:     net.JoinHostPort(s.ip, strconv.Itoa(s.port)),
-		TLS:         s.tls,
-		Certificate: cert, ForceEncryption: s.forceEncryption, ForceStrict: s.forceStrict,
-		ErrorLog: log,
+		Dir:             s.root,
+		Address:         net.JoinHostPort(s.ip, strconv.Itoa(s.port)),
+		TLS:             s.tls,
+		Certificate:     cert,
+		ForceEncryption: s.forceEncryption,
+		ForceStrict:     s.forceStrict,
+		ErrorLog:        log,
 		Engine: engine.Config{
-			ServerName: name, MachineName: name, MachineKey: machineKey(s.root), Seed: s.seed, SAPassword: s.saPassword, ResetSA: s.resetSA,
-			Major: s.major, Version: s.version, Edition: s.edition, HADR: s.hadr, Collation: s.collation,
-			DataPath: s.dataDir, LogPath: s.logDir, BackupPath: s.backupDir,
-			MemoryKB: int64(limit) << 10, ProcessID: os.Getpid(),
-			PasswordHistory: s.passwordHistory, PasswordMinAge: s.passwordMinAge, PasswordRounds: s.passwordRounds, Agent: s.agent, SingleUser: s.singleUser,
-			Readings: s.readings, Timings: s.timings, TimeZone: time.Local,
+			ServerName:      name,
+			MachineName:     name,
+			MachineKey:      machineKey(s.root),
+			Seed:            s.seed,
+			SAPassword:      s.saPassword,
+			ResetSA:         s.resetSA,
+			Major:           s.major,
+			Version:         s.version,
+			Edition:         s.edition,
+			HADR:            s.hadr,
+			Collation:       s.collation,
+			DataPath:        s.dataDir,
+			LogPath:         s.logDir,
+			BackupPath:      s.backupDir,
+			MemoryKB:        int64(limit) << 10,
+			ProcessID:       os.Getpid(),
+			PasswordHistory: s.passwordHistory,
+			PasswordMinAge:  s.passwordMinAge,
+			PasswordRounds:  s.passwordRounds,
+			Agent:           s.agent,
+			SingleUser:      s.singleUser,
+			Readings:        s.readings,
+			Timings:         s.timings,
+			TimeZone:        time.Local,
 		},
 	}
 	for _, text := range s.traceFlags {
@@ -253,7 +281,12 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 		}
 	}
 	if s.keytab != "" {
-		config.Domain = &kerberos.Domain{Keytab: s.keytab, Account: s.account, Krb5Conf: s.krb5Conf, Log: func(text string) { line(log, "Server", text) }}
+		config.Domain = &kerberos.Domain{
+			Keytab:   s.keytab,
+			Account:  s.account,
+			Krb5Conf: s.krb5Conf,
+			Log:      func(text string) { line(log, "Server", text) },
+		}
 	}
 	if s.noIPv6 {
 		config.Dial = dialAddresses

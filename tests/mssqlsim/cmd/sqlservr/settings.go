@@ -134,16 +134,21 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 	s.backupDir = r.text("MSSQL_BACKUP_DIR", "filelocation.defaultbackupdir", filepath.Join(s.root, "data"))
 	s.errorLog = r.text("MSSQL_ERROR_LOG_FILE", "filelocation.errorlogfile", filepath.Join(s.root, "log", "errorlog"))
 	s.memoryLimitMB = r.number("MSSQL_MEMORY_LIMIT_MB", "memory.memorylimitmb", 0, 0, 1<<30)
-	s.masterFile = r.text("MSSQL_MASTER_DATA_FILE", "filelocation.masterdatafile", filepath.Join(s.root, "data", "master.mdf"))
+	s.masterFile = r.text(
+		"MSSQL_MASTER_DATA_FILE", "filelocation.masterdatafile", filepath.Join(s.root, "data", "master.mdf"),
+	)
 	s.passwordHistory = r.number("", "passwordpolicy.passwordhistorylength", 0, 0, 1<<10)
 	s.passwordMinAge = 24 * time.Hour * time.Duration(r.number("", "passwordpolicy.passwordminimumage", 0, 0, 1<<10))
-	if s.tls, err = tlsSettings(r.text("", "network.tlsprotocols", ""), r.text("", "network.tlsciphers", "")); err != nil && r.err == nil {
+	if s.tls, err = tlsSettings(
+		r.text("", "network.tlsprotocols", ""), r.text("", "network.tlsciphers", ""),
+	); err != nil && r.err == nil {
 		r.err = err
 	}
 
 	s.major, s.version = version(r.text("MSSQLSIM_VERSION", "", "2022"))
 	if s.major == 0 {
-		r.fail("MSSQLSIM_VERSION is %q, want 2017, 2019, 2022, 2025 or a version such as 16.0.4165.4", env["MSSQLSIM_VERSION"])
+		r.fail("MSSQLSIM_VERSION is %q, want 2017, 2019, 2022, 2025 or a version such as 16.0.4165.4",
+			env["MSSQLSIM_VERSION"])
 	}
 	if s.edition, err = edition(env["MSSQL_PID"], s.major); err != nil && r.err == nil {
 		r.err = err

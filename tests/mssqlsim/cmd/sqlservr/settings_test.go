@@ -34,7 +34,9 @@ func read(t *testing.T, root string, env ...string) (settings, error) {
 
 func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 	t.Parallel()
-	root := volume(t, "[EULA]\naccepteula = Y\n# comment\n[network]\ntcpport = 1500\nipaddress=127.0.0.1\nforceencryption = 1\n[hadr]\nhadrenabled = 1\n[memory]\nmemorylimitmb = 3000\n")
+	root := volume(t,
+		"[EULA]\naccepteula = Y\n# comment\n[network]\ntcpport = 1500\nipaddress=127.0.0.1\nforceencryption = 1\n"+
+			"[hadr]\nhadrenabled = 1\n[memory]\nmemorylimitmb = 3000\n")
 	s, err := read(t, root, "MSSQL_TCP_PORT=1600")
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +49,9 @@ func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 func TestSettings_TheVolumesFileAddsKnobs(t *testing.T) {
 	t.Parallel()
 	root := volume(t, "")
-	if err := os.WriteFile(filepath.Join(root, "mssqlsim.env"), []byte("MSSQLSIM_START_SECONDS=7\nMSSQLSIM_VERSION=2019\n"), 0o600); err != nil {
+	if err := os.WriteFile(
+		filepath.Join(root, "mssqlsim.env"), []byte("MSSQLSIM_START_SECONDS=7\nMSSQLSIM_VERSION=2019\n"), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	s, err := read(t, root, "MSSQLSIM_VERSION=2025")
@@ -63,7 +67,12 @@ func TestSettings_Knobs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := engine.Readings{Planned: engine.PlannedSticky, JoinRole: engine.JoinResolving, SecondaryResolvesOnPrimaryLoss: true, Latch41104: 15 * time.Second}
+	want := engine.Readings{
+		Planned:                        engine.PlannedSticky,
+		JoinRole:                       engine.JoinResolving,
+		SecondaryResolvesOnPrimaryLoss: true,
+		Latch41104:                     15 * time.Second,
+	}
 	if diff := cmp.Diff(want, s.readings); diff != "" {
 		t.Errorf("readings (-want +got):\n%s", diff)
 	}
@@ -75,7 +84,13 @@ func TestSettings_Knobs(t *testing.T) {
 
 func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 	t.Parallel()
-	seen := fstest.MapFS{"2019.json": {Data: []byte(`{"version": "2019", "readings": {"UnmetWaits": "true", "HidesCopies": "true", "Latch41104": "20s"}}`)}}
+	seen := fstest.MapFS{
+		"2019.json": {
+			Data: []byte(
+				`{"version": "2019", "readings": {"UnmetWaits": "true", "HidesCopies": "true", "Latch41104": "20s"}}`,
+			),
+		},
+	}
 	answered := engine.Readings{UnmetWaits: true, HidesCopies: true, Latch41104: 20 * time.Second}
 	corrected := answered
 	corrected.UnmetWaits = false
@@ -88,7 +103,11 @@ func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 		{name: "another version", env: nil, want: engine.Readings{}},
 		{name: "the version", env: []string{"MSSQLSIM_VERSION=2019"}, want: answered},
 		{name: "a build of it", env: []string{"MSSQLSIM_VERSION=15.0.4420.2"}, want: answered},
-		{name: "the environment wins", env: []string{"MSSQLSIM_VERSION=2019", "MSSQLSIM_READINGS=UnmetWaits=false,Planned=sticky"}, want: corrected},
+		{
+			name: "the environment wins",
+			env:  []string{"MSSQLSIM_VERSION=2019", "MSSQLSIM_READINGS=UnmetWaits=false,Planned=sticky"},
+			want: corrected,
+		},
 	} {
 		s, err := readSettings(nil, append(c.env, "MSSQLSIM_ROOT="+volume(t, "")), time.Unix(0, 1), seen)
 		if diff := cmp.Diff(c.want, s.readings); err != nil || diff != "" {
@@ -105,9 +124,24 @@ func TestSettings_WrongValuesAreNamed(t *testing.T) {
 		{name: "a port that is no number", conf: "", env: "MSSQL_TCP_PORT=x", want: "MSSQL_TCP_PORT"},
 		{name: "a port in the file", conf: "[network]\ntcpport = 70000\n", env: "A=b", want: "network.tcpport"},
 		{name: "an edition that does not exist", conf: "", env: "MSSQL_PID=Ultimate", want: "MSSQL_PID"},
-		{name: "an edition that this version does not have", conf: "", env: "MSSQL_PID=DeveloperStandard", want: "MSSQL_PID"},
-		{name: "the entry script's name for Standard Developer", conf: "", env: "MSSQLSIM_VERSION=2025 MSSQL_PID=StandardDeveloper", want: "MSSQL_PID"},
-		{name: "the entry script's name for Enterprise Developer", conf: "", env: "MSSQLSIM_VERSION=2025 MSSQL_PID=EnterpriseDeveloper", want: "MSSQL_PID"},
+		{
+			name: "an edition that this version does not have",
+			conf: "",
+			env:  "MSSQL_PID=DeveloperStandard",
+			want: "MSSQL_PID",
+		},
+		{
+			name: "the entry script's name for Standard Developer",
+			conf: "",
+			env:  "MSSQLSIM_VERSION=2025 MSSQL_PID=StandardDeveloper",
+			want: "MSSQL_PID",
+		},
+		{
+			name: "the entry script's name for Enterprise Developer",
+			conf: "",
+			env:  "MSSQLSIM_VERSION=2025 MSSQL_PID=EnterpriseDeveloper",
+			want: "MSSQL_PID",
+		},
 		{name: "an unknown reading", conf: "", env: "MSSQLSIM_READINGS=Nope=1", want: "Nope"},
 		{name: "an unknown timing", conf: "", env: "MSSQLSIM_TIMINGS=Recovery=fast", want: "Recovery"},
 		{name: "an unknown version", conf: "", env: "MSSQLSIM_VERSION=2008", want: "MSSQLSIM_VERSION"},
@@ -128,8 +162,15 @@ func TestSettings_WrongValuesAreNamed(t *testing.T) {
 func TestPasswordPolicy(t *testing.T) {
 	t.Parallel()
 	for password, ok := range map[string]bool{
-		"": false, "Aa1!": false, "alllower": false, "lower123": false, "Lower123": true, "lower!23": true,
-		"Pässwörter": false, strings.Repeat("Aa1", 43): false, strings.Repeat("Aa", 63) + "1": true,
+		"":                             false,
+		"Aa1!":                         false,
+		"alllower":                     false,
+		"lower123":                     false,
+		"Lower123":                     true,
+		"lower!23":                     true,
+		"Pässwörter":                   false,
+		strings.Repeat("Aa1", 43):      false,
+		strings.Repeat("Aa", 63) + "1": true,
 	} {
 		if problem := passwordProblem(password); (problem == "") != ok {
 			t.Errorf("%q: %q", password, problem)
@@ -139,7 +180,11 @@ func TestPasswordPolicy(t *testing.T) {
 
 func TestServerName(t *testing.T) {
 	t.Parallel()
-	for host, want := range map[string]string{"mssql-0": "mssql-0", "mssql-0.mssql.db.svc": "mssql-0", "a-very-long-host-name": "a-very-long-hos"} {
+	for host, want := range map[string]string{
+		"mssql-0":               "mssql-0",
+		"mssql-0.mssql.db.svc":  "mssql-0",
+		"a-very-long-host-name": "a-very-long-hos",
+	} {
 		if got, cut := serverName(host); got != want || cut != (len(host) > 20 && !strings.Contains(host, ".")) {
 			t.Errorf("serverName(%q) = %q, %v", host, got, cut)
 		}
@@ -171,7 +216,13 @@ func TestMemory_TheSmallestLimitCounts(t *testing.T) {
 	for _, c := range []struct {
 		major, want int
 		version     string
-	}{{major: 15, want: 16000, version: ""}, {major: 16, want: 16000, version: "16.0.4195.2"}, {major: 16, want: 2048, version: "16.0.4205.1"}, {major: 16, want: 2048, version: ""}, {major: 17, want: 2048, version: ""}} {
+	}{
+		{major: 15, want: 16000, version: ""},
+		{major: 16, want: 16000, version: "16.0.4195.2"},
+		{major: 16, want: 2048, version: "16.0.4205.1"},
+		{major: 16, want: 2048, version: ""},
+		{major: 17, want: 2048, version: ""},
+	} {
 		if got := memoryMB(source, seesV2(c.major, c.version)); got != c.want {
 			t.Errorf("cgroup v2 and version %d %s: %d MB, want %d", c.major, c.version, got, c.want)
 		}
@@ -186,16 +237,30 @@ func TestRun_RefusesToStart(t *testing.T) {
 		want string
 	}{
 		{name: "without the EULA", env: nil, want: "EULA"},
-		{name: "with too little memory", env: []string{"ACCEPT_EULA=Y", "MSSQLSIM_MEMORY_MB=1999"}, want: "2000 megabytes"},
-		{name: "with a weak password", env: []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=weak"}, want: "Unable to set system administrator password"},
-		{name: "with a certificate that is not there", env: []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=Str0ngPassw0rd"}, want: "network.tlscert"},
+		{
+			name: "with too little memory",
+			env:  []string{"ACCEPT_EULA=Y", "MSSQLSIM_MEMORY_MB=1999"},
+			want: "2000 megabytes",
+		},
+		{
+			name: "with a weak password",
+			env:  []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=weak"},
+			want: "Unable to set system administrator password",
+		},
+		{
+			name: "with a certificate that is not there",
+			env:  []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=Str0ngPassw0rd"},
+			want: "network.tlscert",
+		},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			root := volume(t, "[network]\ntlscert = /nonexistent.pem\ntlskey = /nonexistent.key\n")
 			var out, errs bytes.Buffer
-			code := run(context.Background(), nil, append(c.env, "MSSQLSIM_ROOT="+root, "MSSQLSIM_SERVER_NAME=a"), &out, &errs)
+			code := run(
+				context.Background(), nil, append(c.env, "MSSQLSIM_ROOT="+root, "MSSQLSIM_SERVER_NAME=a"), &out, &errs,
+			)
 			if code != 1 || !strings.Contains(out.String()+errs.String(), c.want) {
 				t.Errorf("code %d\n%s%s", code, out.String(), errs.String())
 			}

@@ -25,7 +25,8 @@ Packages
   system.sfp                    6.2.9200.1,0
 `
 
-const scriptFailure = "Error: 912, Severity: 21, State: 2. Script level upgrade for database 'master' failed because upgrade step 'msdb110_upgrade.sql' encountered an error.\n" +
+const scriptFailure = "Error: 912, Severity: 21, State: 2. Script level upgrade for database 'master' failed because " +
+	"upgrade step 'msdb110_upgrade.sql' encountered an error.\n" +
 	"Error: 3417, Severity: 21, State: 3. Cannot recover the master database. SQL Server is unable to run."
 
 // build is the full product version.
@@ -33,7 +34,8 @@ func (s *settings) build() string {
 	return engine.Config{Major: s.major, Version: s.version}.ProductVersion()
 }
 
-// open refuses a master that a newer major version has opened, and marks it as opened by this build (field guide 2, §20.2).
+// open refuses a master that a newer major version has opened, and marks it as opened by this build
+// (field guide 2, §20.2).
 func (m *master) open(s *settings, first bool) error {
 	if m.Opened == s.build() {
 		return nil
@@ -41,7 +43,8 @@ func (m *master) open(s *settings, first bool) error {
 	own := numbers(s.build())
 	was := numbers(m.Opened)
 	if own[0] < was[0] || (s.noOlderBuild && slices.Compare(own, was) < 0) {
-		return fmt.Errorf("Error: 948, Severity: 20, State: 1. The database 'master' cannot be opened because it is version %d. This server supports version %d and earlier. A downgrade path is not supported",
+		return fmt.Errorf("Error: 948, Severity: 20, State: 1. The database 'master' cannot be opened because it is "+
+			"version %d. This server supports version %d and earlier. A downgrade path is not supported",
 			engine.DatabaseVersion(was[0]), engine.DatabaseVersion(own[0]))
 	}
 	m.Opened = s.build()

@@ -13,7 +13,8 @@ import (
 
 func isAggregate(name string) bool {
 	switch name {
-	case "count", "count_big", "sum", "avg", "min", "max", "string_agg", "stdev", "stdevp", "var", "varp", "checksum_agg", "approx_count_distinct":
+	case "count", "count_big", "sum", "avg", "min", "max", "string_agg", "stdev", "stdevp", "var", "varp",
+		"checksum_agg", "approx_count_distinct":
 		return true
 	}
 	return false
@@ -130,7 +131,8 @@ func (s *aggSpec) finish(st aggState) (value, error) {
 	switch s.name {
 	case "count":
 		if a.n > math.MaxInt32 {
-			return value{}, sqltypes.Errf(8115, 16, 2, "Arithmetic overflow error converting expression to data type int.")
+			return value{}, sqltypes.Errf(8115, 16, 2,
+				"Arithmetic overflow error converting expression to data type int.")
 		}
 		return sqltypes.NewInt(int32(a.n)), nil
 	case "count_big", "approx_count_distinct":
@@ -260,17 +262,24 @@ func (b *binder) aggregate(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 		return b.window(sc, x, spec)
 	}
 	if sc == nil || sc.noAgg || sc.agg == nil {
-		return bexpr{}, errs.Bind(x.Line, 147, 15, 1, "An aggregate may not appear in the WHERE clause unless it is in a subquery contained in a HAVING clause or a select list, and the column being aggregated is an outer reference.")
+		return bexpr{}, errs.Bind(x.Line, 147, 15, 1,
+			"An aggregate may not appear in the WHERE clause unless it is in a subquery contained in a HAVING clause "+
+				"or a select list, and the column being aggregated is an outer reference.")
 	}
 	slot := len(sc.agg.specs)
 	sc.agg.specs = append(sc.agg.specs, spec)
-	return bexpr{typ: spec.typ, notNull: strings.HasPrefix(x.Name, "count"), eval: func(f *frame) (value, error) { return f.aggs[slot], nil }}, nil
+	return bexpr{
+		typ:     spec.typ,
+		notNull: strings.HasPrefix(x.Name, "count"),
+		eval:    func(f *frame) (value, error) { return f.aggs[slot], nil },
+	}, nil
 }
 
 func (b *binder) aggSpec(sc *scope, x *parse.FuncExpr) (*aggSpec, error) {
 	spec := &aggSpec{name: x.Name, distinct: x.Distinct || x.Name == "approx_count_distinct"}
 	if sc != nil && sc.inAgg && x.Over == nil && sc.agg != nil && !sc.agg.matches(x) {
-		return nil, errs.Bind(x.Line, 130, 15, 1, "Cannot perform an aggregate function on an expression containing an aggregate or a subquery.")
+		return nil, errs.Bind(x.Line, 130, 15, 1,
+			"Cannot perform an aggregate function on an expression containing an aggregate or a subquery.")
 	}
 	want := 1
 	if x.Name == "string_agg" {

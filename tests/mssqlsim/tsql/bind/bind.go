@@ -138,7 +138,8 @@ func (b *binder) column(sc *scope, c *parse.ColExpr) (bexpr, error) {
 		depth++
 	}
 	if len(c.Qual) > 0 {
-		return bexpr{}, errs.Bind(c.Line, 4104, 16, 1, "The multi-part identifier \"%s.%s\" could not be bound.", strings.Join(c.Qual, "."), c.Name)
+		return bexpr{}, errs.Bind(c.Line, 4104, 16, 1, "The multi-part identifier \"%s.%s\" could not be bound.",
+			strings.Join(c.Qual, "."), c.Name)
 	}
 	return bexpr{}, errs.Bind(c.Line, 207, 16, 1, "Invalid column name '%s'.", c.Name)
 }
@@ -148,7 +149,9 @@ func (s *source) matches(qual []string) bool {
 	if n == 1 {
 		return equalName(s.alias, qual[0])
 	}
-	if s.name == "" || !equalName(s.name, qual[n-1]) || (!equalName(s.schema, qual[n-2]) && !(qual[n-2] == "" && equalName(s.schema, "dbo"))) {
+	if s.name == "" ||
+		!equalName(s.name, qual[n-1]) ||
+		(!equalName(s.schema, qual[n-2]) && !(qual[n-2] == "" && equalName(s.schema, "dbo"))) {
 		return false
 	}
 	return n < 3 || equalName(s.db, qual[n-3])
@@ -162,7 +165,16 @@ func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 	if s.agg != nil && !s.inAgg && !s.agg.groups(i, at) {
 		s.agg.loose = append(s.agg.loose, looseColumn{name: src.exposed() + "." + col.Name, line: line})
 	}
-	e := bexpr{typ: col.Type, name: col.Name, src: i, col: at + 1, depth: depth, notNull: !col.Nullable, identity: col.Identity, coll: collationOf(col)}
+	e := bexpr{
+		typ:      col.Type,
+		name:     col.Name,
+		src:      i,
+		col:      at + 1,
+		depth:    depth,
+		notNull:  !col.Nullable,
+		identity: col.Identity,
+		coll:     collationOf(col),
+	}
 	typ := col.Type
 	switch depth {
 	case 0:
@@ -196,7 +208,9 @@ func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 func (b *binder) enter() error {
 	b.depth++
 	if b.depth > parse.MaxNesting {
-		return errs.Bind(0, 191, 15, 1, "Some part of your SQL statement is nested too deeply. Rewrite the query or break it up into smaller queries.")
+		return errs.Bind(0, 191, 15, 1,
+			"Some part of your SQL statement is nested too deeply. "+
+				"Rewrite the query or break it up into smaller queries.")
 	}
 	return nil
 }

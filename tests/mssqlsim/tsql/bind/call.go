@@ -22,7 +22,13 @@ func (b *binder) function(name string) (fn Function, typ func([]sqltypes.Type) s
 		return fn, nil, false
 	}
 	eval := p.Eval
-	return Function{Min: p.Min, Max: p.Max, Type: p.Fixed, Strict: p.Strict, Eval: func(_ Session, a []value) (value, error) { return eval(a) }}, p.Typ, true
+	return Function{
+		Min:    p.Min,
+		Max:    p.Max,
+		Type:   p.Fixed,
+		Strict: p.Strict,
+		Eval:   func(_ Session, a []value) (value, error) { return eval(a) },
+	}, p.Typ, true
 }
 
 // call binds a function call.
@@ -54,7 +60,9 @@ func (b *binder) call(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	fn, typ, ok := b.function(name)
 	if !ok {
 		if x.Schema != "" {
-			return bexpr{}, errs.Bind(x.Line, 4121, 16, 1, "Cannot find either column \"%s\" or the user-defined function or aggregate \"%s.%s\", or the name is ambiguous.", x.Schema, x.Schema, x.Name)
+			return bexpr{}, errs.Bind(x.Line, 4121, 16, 1,
+				"Cannot find either column \"%s\" or the user-defined function or aggregate \"%s.%s\", "+
+					"or the name is ambiguous.", x.Schema, x.Schema, x.Name)
 		}
 		return bexpr{}, errs.Bind(x.Line, 195, 15, 10, "'%s' is not a recognized built-in function name.", x.Name)
 	}
@@ -81,20 +89,24 @@ func (b *binder) call(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	}
 	eval := fn.Eval
 	strict := fn.Strict
-	return bexpr{typ: t, coll: coll, eval: func(f *frame) (value, error) {
-		vals := make([]value, len(args))
-		for i := range args {
-			v, err := args[i].eval(f)
-			if err != nil {
-				return v, err
+	return bexpr{
+		typ:  t,
+		coll: coll,
+		eval: func(f *frame) (value, error) {
+			vals := make([]value, len(args))
+			for i := range args {
+				v, err := args[i].eval(f)
+				if err != nil {
+					return v, err
+				}
+				if strict && v.IsNull() {
+					return sqltypes.Null(t), nil
+				}
+				vals[i] = v
 			}
-			if strict && v.IsNull() {
-				return sqltypes.Null(t), nil
-			}
-			vals[i] = v
-		}
-		return eval(f.s, vals)
-	}}, nil
+			return eval(f.s, vals)
+		},
+	}, nil
 }
 
 func typesOf(args []bexpr) []sqltypes.Type {
@@ -127,20 +139,25 @@ func (b *binder) coalesce(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 		notNull = notNull || a.notNull
 	}
 	if t.ID == sqltypes.Unknown {
-		return bexpr{}, errs.Bind(x.Line, 4127, 16, 1, "At least one of the arguments to COALESCE must be an expression that is not the NULL constant.")
+		return bexpr{}, errs.Bind(x.Line, 4127, 16, 1,
+			"At least one of the arguments to COALESCE must be an expression that is not the NULL constant.")
 	}
-	return bexpr{typ: t, notNull: notNull, eval: func(f *frame) (value, error) {
-		for i := range args {
-			v, err := args[i].eval(f)
-			if err != nil {
-				return v, err
+	return bexpr{
+		typ:     t,
+		notNull: notNull,
+		eval: func(f *frame) (value, error) {
+			for i := range args {
+				v, err := args[i].eval(f)
+				if err != nil {
+					return v, err
+				}
+				if !v.IsNull() {
+					return sqltypes.Coerce(v, t)
+				}
 			}
-			if !v.IsNull() {
-				return sqltypes.Coerce(v, t)
-			}
-		}
-		return sqltypes.Null(t), nil
-	}}, nil
+			return sqltypes.Null(t), nil
+		},
+	}, nil
 }
 
 func (b *binder) isNull(sc *scope, x *parse.FuncExpr) (bexpr, error) {
@@ -155,22 +172,27 @@ func (b *binder) isNull(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	if t.ID == sqltypes.Unknown {
 		t = funcs.WireType(args[1].typ)
 	}
-	return bexpr{typ: t, notNull: args[0].notNull || args[1].notNull, eval: func(f *frame) (value, error) {
-		v, err := args[0].eval(f)
-		if err != nil || !v.IsNull() {
-			return v, err
-		}
-		if v, err = args[1].eval(f); err != nil {
-			return v, err
-		}
-		if v.IsNull() {
-			return sqltypes.Null(t), nil
-		}
-		if !sqltypes.ImplicitOK(v.Type(), t) {
-			return v, sqltypes.Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s", v.Type().ID.Name(), t.ID.Name())
-		}
-		return sqltypes.Cast(v, t, 0)
-	}}, nil
+	return bexpr{
+		typ:     t,
+		notNull: args[0].notNull || args[1].notNull,
+		eval: func(f *frame) (value, error) {
+			v, err := args[0].eval(f)
+			if err != nil || !v.IsNull() {
+				return v, err
+			}
+			if v, err = args[1].eval(f); err != nil {
+				return v, err
+			}
+			if v.IsNull() {
+				return sqltypes.Null(t), nil
+			}
+			if !sqltypes.ImplicitOK(v.Type(), t) {
+				return v, sqltypes.Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s",
+					v.Type().ID.Name(), t.ID.Name())
+			}
+			return sqltypes.Cast(v, t, 0)
+		},
+	}, nil
 }
 
 func (b *binder) nullIf(sc *scope, x *parse.FuncExpr) (bexpr, error) {
@@ -186,21 +208,24 @@ func (b *binder) nullIf(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	}
 	t := funcs.WireType(args[0].typ)
 	eq := comparison("=")
-	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		v, err := args[0].eval(f)
-		if err != nil {
-			return v, err
-		}
-		w, err := args[1].eval(f)
-		if err != nil {
-			return w, err
-		}
-		same, err := compareValues(v, w, eq, false)
-		if err != nil || same == isTrue {
-			return sqltypes.Null(t), err
-		}
-		return v, nil
-	}}, nil
+	return bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			v, err := args[0].eval(f)
+			if err != nil {
+				return v, err
+			}
+			w, err := args[1].eval(f)
+			if err != nil {
+				return w, err
+			}
+			same, err := compareValues(v, w, eq, false)
+			if err != nil || same == isTrue {
+				return sqltypes.Null(t), err
+			}
+			return v, nil
+		},
+	}, nil
 }
 
 func (b *binder) choose(sc *scope, x *parse.FuncExpr) (bexpr, error) {
@@ -216,19 +241,22 @@ func (b *binder) choose(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 		t = sqltypes.Unify(t, a.typ)
 	}
 	t = funcs.WireType(t)
-	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		n, err := args[0].eval(f)
-		if err != nil || n.IsNull() {
-			return sqltypes.Null(t), err
-		}
-		if n, err = sqltypes.Cast(n, sqltypes.TInt, 0); err != nil {
-			return n, err
-		}
-		if n.Int64() < 1 || n.Int64() >= int64(len(args)) {
-			return sqltypes.Null(t), nil
-		}
-		return coerceTo(args[n.Int64()].eval, f, t)
-	}}, nil
+	return bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			n, err := args[0].eval(f)
+			if err != nil || n.IsNull() {
+				return sqltypes.Null(t), err
+			}
+			if n, err = sqltypes.Cast(n, sqltypes.TInt, 0); err != nil {
+				return n, err
+			}
+			if n.Int64() < 1 || n.Int64() >= int64(len(args)) {
+				return sqltypes.Null(t), nil
+			}
+			return coerceTo(args[n.Int64()].eval, f, t)
+		},
+	}, nil
 }
 
 // dateFunc binds the functions that take a date part.
@@ -252,18 +280,21 @@ func (b *binder) dateFunc(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	if err != nil {
 		return bexpr{}, err
 	}
-	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		vals := make([]value, len(args))
-		for i := range args {
-			v, err := args[i].eval(f)
-			if err != nil {
-				return v, err
+	return bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			vals := make([]value, len(args))
+			for i := range args {
+				v, err := args[i].eval(f)
+				if err != nil {
+					return v, err
+				}
+				if v.IsNull() {
+					return sqltypes.Null(t), nil
+				}
+				vals[i] = v
 			}
-			if v.IsNull() {
-				return sqltypes.Null(t), nil
-			}
-			vals[i] = v
-		}
-		return fn(vals)
-	}}, nil
+			return fn(vals)
+		},
+	}, nil
 }

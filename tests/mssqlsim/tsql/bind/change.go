@@ -57,7 +57,13 @@ func NewChange(s Session, st ChangeStmt, r *Object, ids []engine.RowID, rows []e
 	}
 	own := func(*frame) ([]engine.Row, error) { return rows, nil }
 	if p.src < 0 {
-		n, err := p.sc.addSource(&source{alias: name, db: r.Database, schema: r.Schema, name: r.Name, cols: r.Columns}, own)
+		n, err := p.sc.addSource(&source{
+			alias:  name,
+			db:     r.Database,
+			schema: r.Schema,
+			name:   r.Name,
+			cols:   r.Columns,
+		}, own)
 		if err != nil {
 			return nil, err
 		}

@@ -2,8 +2,8 @@ package bind
 
 import "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql/errs"
 
-// collation is where the collation of an expression comes from. All servers here have one for names, and the catalog has
-// one for its own words.
+// collation is where the collation of an expression comes from. All servers here have one for names, and the catalog
+// has one for its own words.
 type collation uint8
 
 const (
@@ -32,7 +32,9 @@ func oneCollation(line int, operation string, l ...bexpr) (collation, error) {
 		c = max(c, e.coll)
 	}
 	if conflict && c != collStated {
-		return c, errs.Bind(line, 468, 16, 9, "Cannot resolve the collation conflict between \"Latin1_General_CI_AS_KS_WS\" and \"SQL_Latin1_General_CP1_CI_AS\" in the %s operation.", operation)
+		return c, errs.Bind(line, 468, 16, 9,
+			"Cannot resolve the collation conflict between \"Latin1_General_CI_AS_KS_WS\" and "+
+				"\"SQL_Latin1_General_CP1_CI_AS\" in the %s operation.", operation)
 	}
 	return c, nil
 }

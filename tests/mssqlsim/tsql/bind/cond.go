@@ -107,7 +107,8 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 			return truth(found), err
 		}, nil
 	}
-	return nil, errs.Bind(0, 4145, 15, 1, "An expression of non-boolean type specified in a context where a condition is expected, near ''.")
+	return nil, errs.Bind(0, 4145, 15, 1,
+		"An expression of non-boolean type specified in a context where a condition is expected, near ''.")
 }
 
 // caseSensitive tells whether a COLLATE clause on either side asks for it.
@@ -141,13 +142,17 @@ func comparison(op string) func(c int) bool {
 
 // comparable refuses at binding what the product refuses when compiling.
 func comparable(a, c sqltypes.Type) error {
-	if a.ID == sqltypes.Unknown || c.ID == sqltypes.Unknown || a.ID == sqltypes.SQLVariant || c.ID == sqltypes.SQLVariant {
+	if a.ID == sqltypes.Unknown ||
+		c.ID == sqltypes.Unknown ||
+		a.ID == sqltypes.SQLVariant ||
+		c.ID == sqltypes.SQLVariant {
 		return nil
 	}
 	t := sqltypes.Unify(a, c)
 	for _, x := range [2]sqltypes.Type{a, c} {
 		if !sqltypes.ImplicitOK(x, t) {
-			return bindError(sqltypes.Errf(402, 16, 1, "The data types %s and %s are incompatible in the equal to operator.", a.ID.Name(), c.ID.Name()))
+			return bindError(sqltypes.Errf(402, 16, 1,
+				"The data types %s and %s are incompatible in the equal to operator.", a.ID.Name(), c.ID.Name()))
 		}
 	}
 	return nil
@@ -354,7 +359,8 @@ func (b *binder) like(sc *scope, x *parse.LikeExpr) (condFunc, error) {
 			}
 			r, w := utf8.DecodeRuneInString(c.Text())
 			if c.IsNull() || c.Text() == "" || w != len(c.Text()) {
-				return isUnknown, sqltypes.Errf(506, 16, 1, "The invalid escape character \"%s\" was specified in a LIKE predicate.", c.Text())
+				return isUnknown, sqltypes.Errf(506, 16, 1,
+					"The invalid escape character \"%s\" was specified in a LIKE predicate.", c.Text())
 			}
 			escape = r
 		}

@@ -44,9 +44,12 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 	case *parse.ColExpr:
 		if sc == nil {
 			if len(x.Qual) > 0 {
-				return bexpr{}, errs.Bind(x.Line, 4104, 16, 1, "The multi-part identifier \"%s.%s\" could not be bound.", strings.Join(x.Qual, "."), x.Name)
+				return bexpr{}, errs.Bind(x.Line, 4104, 16, 1,
+					"The multi-part identifier \"%s.%s\" could not be bound.", strings.Join(x.Qual, "."), x.Name)
 			}
-			return bexpr{}, errs.Bind(x.Line, 128, 15, 1, "The name \"%s\" is not permitted in this context. Valid expressions are constants, constant expressions, and (in some contexts) variables. Column names are not permitted.", x.Name)
+			return bexpr{}, errs.Bind(x.Line, 128, 15, 1,
+				"The name \"%s\" is not permitted in this context. Valid expressions are constants, "+
+					"constant expressions, and (in some contexts) variables. Column names are not permitted.", x.Name)
 		}
 		return b.column(sc, x)
 	case *parse.UnaryExpr:
@@ -59,13 +62,16 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 			op = sqltypes.Complement
 		}
 		inner := e.eval
-		r := bexpr{typ: e.typ, eval: func(f *frame) (value, error) {
-			v, err := inner(f)
-			if err != nil {
-				return v, err
-			}
-			return op(v)
-		}}
+		r := bexpr{
+			typ: e.typ,
+			eval: func(f *frame) (value, error) {
+				v, err := inner(f)
+				if err != nil {
+					return v, err
+				}
+				return op(v)
+			},
+		}
 		if r.typ.ID == sqltypes.Unknown {
 			r.typ = sqltypes.TInt
 		}
@@ -113,17 +119,20 @@ func (b *binder) binary(sc *scope, x *parse.BinExpr) (bexpr, error) {
 	op := x.Op
 	le := l.eval
 	re := r.eval
-	e := bexpr{typ: t, eval: func(f *frame) (value, error) {
-		a, err := le(f)
-		if err != nil {
-			return a, err
-		}
-		c, err := re(f)
-		if err != nil {
-			return c, err
-		}
-		return sqltypes.Arith(op, a, c)
-	}}
+	e := bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			a, err := le(f)
+			if err != nil {
+				return a, err
+			}
+			c, err := re(f)
+			if err != nil {
+				return c, err
+			}
+			return sqltypes.Arith(op, a, c)
+		},
+	}
 	return e, nil
 }
 
@@ -152,31 +161,34 @@ func (b *binder) cast(sc *scope, x *parse.CastExpr) (bexpr, error) {
 	}
 	try := x.Try
 	hasStyle := x.Style != nil
-	return bexpr{typ: to, eval: func(f *frame) (value, error) {
-		v, err := inner(f)
-		if err != nil {
-			return v, err
-		}
-		st := 0
-		if hasStyle {
-			s, err := style(f)
+	return bexpr{
+		typ: to,
+		eval: func(f *frame) (value, error) {
+			v, err := inner(f)
 			if err != nil {
-				return s, err
+				return v, err
 			}
-			if s.IsNull() {
+			st := 0
+			if hasStyle {
+				s, err := style(f)
+				if err != nil {
+					return s, err
+				}
+				if s.IsNull() {
+					return sqltypes.Null(to), nil
+				}
+				if s, err = sqltypes.Cast(s, sqltypes.TInt, 0); err != nil {
+					return s, err
+				}
+				st = int(s.Int64())
+			}
+			w, err := sqltypes.Cast(v, to, st)
+			if err != nil && try {
 				return sqltypes.Null(to), nil
 			}
-			if s, err = sqltypes.Cast(s, sqltypes.TInt, 0); err != nil {
-				return s, err
-			}
-			st = int(s.Int64())
-		}
-		w, err := sqltypes.Cast(v, to, st)
-		if err != nil && try {
-			return sqltypes.Null(to), nil
-		}
-		return w, err
-	}}, nil
+			return w, err
+		},
+	}, nil
 }
 
 func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
@@ -212,20 +224,25 @@ func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
 		t = sqltypes.Unify(t, e.typ)
 	}
 	if t.ID == sqltypes.Unknown {
-		return bexpr{}, errs.Bind(0, 8133, 16, 1, "At least one of the result expressions in a CASE specification must be an expression other than the NULL constant.")
+		return bexpr{}, errs.Bind(0, 8133, 16, 1,
+			"At least one of the result expressions in a CASE specification must be an expression other than the "+
+				"NULL constant.")
 	}
-	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		for i := range arms {
-			ok, err := arms[i].cond(f)
-			if err != nil {
-				return value{}, err
+	return bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			for i := range arms {
+				ok, err := arms[i].cond(f)
+				if err != nil {
+					return value{}, err
+				}
+				if ok == isTrue {
+					return coerceTo(arms[i].then, f, t)
+				}
 			}
-			if ok == isTrue {
-				return coerceTo(arms[i].then, f, t)
-			}
-		}
-		return coerceTo(els, f, t)
-	}}, nil
+			return coerceTo(els, f, t)
+		},
+	}, nil
 }
 
 // coerceTo evaluates and converts to t, without cutting text.
@@ -253,10 +270,13 @@ func (b *binder) variable(x *parse.VarExpr) (bexpr, error) {
 	}
 	name := x.Name
 	b.deps = append(b.deps, dep{variable: name, typ: v.Type})
-	return bexpr{typ: v.Type, eval: func(f *frame) (value, error) {
-		if v := f.s.Variable(name); v != nil {
-			return v.Value, nil
-		}
-		return value{}, nil
-	}}, nil
+	return bexpr{
+		typ: v.Type,
+		eval: func(f *frame) (value, error) {
+			if v := f.s.Variable(name); v != nil {
+				return v.Value, nil
+			}
+			return value{}, nil
+		},
+	}, nil
 }

@@ -217,13 +217,20 @@ func (sc *scope) addSource(src *source, scan func(f *frame) ([]engine.Row, error
 		if o.alias == "" || !equalName(o.alias, src.alias) {
 			continue
 		}
-		if o.name != "" && src.name != "" && equalName(o.alias, o.name) && equalName(src.alias, src.name) && !equalName(o.schema, src.schema) {
+		if o.name != "" &&
+			src.name != "" &&
+			equalName(o.alias, o.name) &&
+			equalName(src.alias, src.name) &&
+			!equalName(o.schema, src.schema) {
 			continue
 		}
 		if o.name != "" && src.name != "" && equalName(o.name, src.name) {
-			return nil, errs.Bind(0, 1013, 16, 1, "The objects \"%s\" and \"%s\" in the FROM clause have the same exposed names. Use correlation names to distinguish them.", o.alias, src.alias)
+			return nil, errs.Bind(0, 1013, 16, 1,
+				"The objects \"%s\" and \"%s\" in the FROM clause have the same exposed names. "+
+					"Use correlation names to distinguish them.", o.alias, src.alias)
 		}
-		return nil, errs.Bind(0, 1011, 16, 1, "The correlation name '%s' is specified multiple times in a FROM clause.", src.alias)
+		return nil, errs.Bind(0, 1011, 16, 1, "The correlation name '%s' is specified multiple times in a FROM clause.",
+			src.alias)
 	}
 	src.scope = sc
 	src.used = make([]bool, len(src.cols))
@@ -360,17 +367,28 @@ func (b *binder) derived(sc *scope, d *parse.DerivedTable, parent *scope, latera
 }
 
 // queryLeaf makes a row source of a bound query.
-func (b *binder) queryLeaf(sc *scope, bq *Query, alias string, names []string, line int, lateral bool) (*fromNode, error) {
+func (b *binder) queryLeaf(
+	sc *scope,
+	bq *Query,
+	alias string,
+	names []string,
+	line int,
+	lateral bool,
+) (*fromNode, error) {
 	if bq.Assigns {
-		return nil, errs.Bind(line, 141, 15, 1, "A SELECT statement that assigns a value to a variable must not be combined with data-retrieval operations.")
+		return nil, errs.Bind(line, 141, 15, 1,
+			"A SELECT statement that assigns a value to a variable must not be combined with "+
+				"data-retrieval operations.")
 	}
 	cols := append([]Column(nil), bq.Columns...)
 	if names != nil {
 		if len(names) > len(cols) {
-			return nil, errs.Bind(line, 8159, 16, 1, "'%s' has fewer columns than were specified in the column list.", alias)
+			return nil, errs.Bind(line, 8159, 16, 1, "'%s' has fewer columns than were specified in the column list.",
+				alias)
 		}
 		if len(names) < len(cols) {
-			return nil, errs.Bind(line, 8158, 16, 1, "'%s' has more columns than were specified in the column list.", alias)
+			return nil, errs.Bind(line, 8158, 16, 1, "'%s' has more columns than were specified in the column list.",
+				alias)
 		}
 		for i := range cols {
 			cols[i].Name = names[i]
@@ -382,7 +400,8 @@ func (b *binder) queryLeaf(sc *scope, bq *Query, alias string, names []string, l
 		}
 		for j := range cols[:i] {
 			if equalName(cols[i].Name, cols[j].Name) {
-				return nil, errs.Bind(line, 8156, 16, 1, "The column '%s' was specified multiple times for '%s'.", cols[i].Name, alias)
+				return nil, errs.Bind(line, 8156, 16, 1, "The column '%s' was specified multiple times for '%s'.",
+					cols[i].Name, alias)
 			}
 		}
 	}

@@ -65,16 +65,21 @@ func (b *binder) subquery(sc *scope, q *parse.Query, exists bool) (*Query, error
 		return nil, err
 	}
 	if bq.Assigns {
-		return nil, errs.Bind(q.Line, 141, 15, 1, "A SELECT statement that assigns a value to a variable must not be combined with data-retrieval operations.")
+		return nil, errs.Bind(q.Line, 141, 15, 1,
+			"A SELECT statement that assigns a value to a variable must not be combined with "+
+				"data-retrieval operations.")
 	}
 	if !exists && len(bq.Columns) != 1 {
-		return nil, errs.Bind(q.Line, 116, 16, 1, "Only one expression can be specified in the select list when the subquery is not introduced with EXISTS.")
+		return nil, errs.Bind(q.Line, 116, 16, 1,
+			"Only one expression can be specified in the select list when the subquery is not introduced with EXISTS.")
 	}
 	return bq, nil
 }
 
 func errOrderInSub(line int) error {
-	return errs.Bind(line, 1033, 15, 1, "The ORDER BY clause is invalid in views, inline functions, derived tables, subqueries, and common table expressions, unless TOP, OFFSET or FOR XML is also specified.")
+	return errs.Bind(line, 1033, 15, 1,
+		"The ORDER BY clause is invalid in views, inline functions, derived tables, subqueries, "+
+			"and common table expressions, unless TOP, OFFSET or FOR XML is also specified.")
 }
 
 func (b *binder) scalarQuery(sc *scope, q *parse.Query) (bexpr, error) {
@@ -83,18 +88,24 @@ func (b *binder) scalarQuery(sc *scope, q *parse.Query) (bexpr, error) {
 		return bexpr{}, err
 	}
 	t := bq.Columns[0].Type
-	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		v := sqltypes.Null(t)
-		n := 0
-		err := bq.each(f, func(r engine.Row) error {
-			if n++; n > 1 {
-				return errs.New(512, 16, 1, "Subquery returned more than 1 value. This is not permitted when the subquery follows =, !=, <, <= , >, >= or when the subquery is used as an expression.")
-			}
-			v = r[0]
-			return nil
-		})
-		return v, err
-	}}, nil
+	return bexpr{
+		typ: t,
+		eval: func(f *frame) (value, error) {
+			v := sqltypes.Null(t)
+			n := 0
+			err := bq.each(f, func(r engine.Row) error {
+				if n++; n > 1 {
+					return errs.New(512, 16, 1,
+						"Subquery returned more than 1 value. "+
+							"This is not permitted when the subquery follows =, !=, <, "+
+							"<= , >, >= or when the subquery is used as an expression.")
+				}
+				v = r[0]
+				return nil
+			})
+			return v, err
+		},
+	}, nil
 }
 
 // query binds a query expression. parent is the enclosing scope, ctes what WITH has defined.
@@ -110,7 +121,8 @@ func (b *binder) query(parent *scope, q *parse.Query, ctes []*boundCTE) (*Query,
 		c := &q.With[i]
 		for _, o := range q.With[:i] {
 			if equalName(o.Name, c.Name) {
-				return nil, errs.Bind(q.Line, 239, 16, 1, "Duplicate common table expression name '%s' was specified.", c.Name)
+				return nil, errs.Bind(q.Line, 239, 16, 1, "Duplicate common table expression name '%s' was specified.",
+					c.Name)
 			}
 		}
 		ctes = append(ctes[:len(ctes):len(ctes)], &boundCTE{def: c, prev: ctes})
@@ -152,17 +164,25 @@ func (b *binder) body(parent *scope, qb parse.QueryBody, ctes []*boundCTE, line 
 // combine is a set operation.
 func combine(op string, l, r *Query, line int) (*Query, error) {
 	if len(l.Columns) != len(r.Columns) {
-		return nil, errs.Bind(line, 205, 16, 1, "All queries combined using a UNION, INTERSECT or EXCEPT operator must have an equal number of expressions in their target lists.")
+		return nil, errs.Bind(line, 205, 16, 1,
+			"All queries combined using a UNION, INTERSECT or EXCEPT operator must have an equal number of "+
+				"expressions in their target lists.")
 	}
 	if l.Assigns || r.Assigns {
-		return nil, errs.Bind(line, 141, 15, 1, "A SELECT statement that assigns a value to a variable must not be combined with data-retrieval operations.")
+		return nil, errs.Bind(line, 141, 15, 1,
+			"A SELECT statement that assigns a value to a variable must not be combined with "+
+				"data-retrieval operations.")
 	}
 	cols := make([]Column, len(l.Columns))
 	for i := range cols {
 		if err := comparable(l.Columns[i].Type, r.Columns[i].Type); err != nil {
 			return nil, err
 		}
-		cols[i] = Column{Name: l.Columns[i].Name, Type: funcs.WireType(sqltypes.Unify(l.Columns[i].Type, r.Columns[i].Type)), Nullable: l.Columns[i].Nullable || r.Columns[i].Nullable}
+		cols[i] = Column{
+			Name:     l.Columns[i].Name,
+			Type:     funcs.WireType(sqltypes.Unify(l.Columns[i].Type, r.Columns[i].Type)),
+			Nullable: l.Columns[i].Nullable || r.Columns[i].Nullable,
+		}
 	}
 	fit := func(row engine.Row) (engine.Row, error) {
 		out := row
@@ -248,23 +268,26 @@ func (b *binder) values(parent *scope, vb *parse.ValuesBody, ctes []*boundCTE) (
 	for j := range cols {
 		cols[j].Type = funcs.WireType(cols[j].Type)
 	}
-	return &Query{Columns: cols, run: func(up *frame, emit func(engine.Row) error) error {
-		f := &frame{s: up.s, up: up}
-		for _, l := range rows {
-			row := make(engine.Row, len(l))
-			for j := range l {
-				v, err := coerceTo(l[j].eval, f, cols[j].Type)
-				if err != nil {
+	return &Query{
+		Columns: cols,
+		run: func(up *frame, emit func(engine.Row) error) error {
+			f := &frame{s: up.s, up: up}
+			for _, l := range rows {
+				row := make(engine.Row, len(l))
+				for j := range l {
+					v, err := coerceTo(l[j].eval, f, cols[j].Type)
+					if err != nil {
+						return err
+					}
+					row[j] = v
+				}
+				if err := emit(row); err != nil {
 					return err
 				}
-				row[j] = v
 			}
-			if err := emit(row); err != nil {
-				return err
-			}
-		}
-		return nil
-	}}, nil
+			return nil
+		},
+	}, nil
 }
 
 // orderSet sorts the result of a set operation by output columns.
@@ -280,7 +303,9 @@ func (b *binder) orderSet(bq *Query, q *parse.Query) (*Query, error) {
 			return nil, err
 		}
 		if !ok {
-			return nil, errs.Bind(q.Line, 104, 16, 1, "ORDER BY items must appear in the select list if the statement contains a UNION, INTERSECT or EXCEPT operator.")
+			return nil, errs.Bind(q.Line, 104, 16, 1,
+				"ORDER BY items must appear in the select list if the statement contains a UNION, "+
+					"INTERSECT or EXCEPT operator.")
 		}
 		keys[i] = key{at: at, desc: o.Desc}
 	}
@@ -328,11 +353,13 @@ func outputColumn(cols []Column, x parse.Expr, line int) (int, bool, error) {
 	switch x := x.(type) {
 	case *parse.LitExpr:
 		if !x.V.Type().IsInteger() || x.V.IsNull() {
-			return 0, false, errs.Bind(line, 408, 16, 1, "A constant expression was encountered in the ORDER BY list, position 1.")
+			return 0, false, errs.Bind(line, 408, 16, 1,
+				"A constant expression was encountered in the ORDER BY list, position 1.")
 		}
 		n := x.V.Int64()
 		if n < 1 || n > int64(len(cols)) {
-			return 0, false, errs.Bind(line, 108, 16, 1, "The ORDER BY position number %d is out of range of the number of items in the select list.", n)
+			return 0, false, errs.Bind(line, 108, 16, 1,
+				"The ORDER BY position number %d is out of range of the number of items in the select list.", n)
 		}
 		return int(n) - 1, true, nil
 	case *parse.ColExpr:
@@ -381,7 +408,8 @@ func (b *binder) offset(q *parse.Query) (func(up *frame, n int) (lo, hi int, err
 				return 0, 0, err
 			}
 			if c < 1 {
-				return 0, 0, errs.New(10744, 15, 1, "The number of rows provided for a FETCH clause must be greater then zero.")
+				return 0, 0, errs.New(10744, 15, 1,
+					"The number of rows provided for a FETCH clause must be greater then zero.")
 			}
 			if c < int64(n-lo) {
 				hi = lo + int(c)

@@ -42,7 +42,8 @@ func (s *boundSelect) run(up *frame, emit func(engine.Row) error) error {
 			return err
 		}
 		if n < 0 {
-			return errs.New(1060, 15, 1, "The number of rows provided for a TOP or FETCH clauses row count parameter must be an integer.")
+			return errs.New(1060, 15, 1,
+				"The number of rows provided for a TOP or FETCH clauses row count parameter must be an integer.")
 		}
 		limit = int(min(n, 1<<31))
 	}

@@ -138,7 +138,8 @@ func (b *binder) selectQuery(parent *scope, q *parse.Query, s *parse.SelectBody,
 		}
 		bs.top = &e
 		if s.WithTies && len(q.Order) == 0 {
-			return nil, errs.Bind(s.Line, 1062, 15, 1, "The TOP N WITH TIES clause is not allowed without a corresponding ORDER BY clause.")
+			return nil, errs.Bind(s.Line, 1062, 15, 1,
+				"The TOP N WITH TIES clause is not allowed without a corresponding ORDER BY clause.")
 		}
 	}
 	if bs.offset, err = b.offset(q); err != nil {
@@ -153,7 +154,9 @@ func (b *binder) loose(a *aggContext, number int32, where string) error {
 		return nil
 	}
 	l := a.loose[0]
-	return errs.Bind(l.line, number, 16, 1, "Column '%s' is invalid in %s because it is not contained in either an aggregate function or the GROUP BY clause.", l.name, where)
+	return errs.Bind(l.line, number, 16, 1,
+		"Column '%s' is invalid in %s because it is not contained in either an aggregate function or the "+
+			"GROUP BY clause.", l.name, where)
 }
 
 func (b *binder) grouping(sc *scope, s *parse.SelectBody, bs *boundSelect) error {
@@ -163,7 +166,8 @@ func (b *binder) grouping(sc *scope, s *parse.SelectBody, bs *boundSelect) error
 	for _, g := range s.Group {
 		if l, ok := g.(*parse.LitExpr); ok {
 			_ = l
-			return errs.Bind(s.Line, 164, 15, 1, "Each GROUP BY expression must contain at least one column that is not an outer reference.")
+			return errs.Bind(s.Line, 164, 15, 1,
+				"Each GROUP BY expression must contain at least one column that is not an outer reference.")
 		}
 		e, err := b.expr(sc, g)
 		if err != nil {
@@ -212,12 +216,19 @@ func (b *binder) items(sc *scope, s *parse.SelectBody, bs *boundSelect) error {
 			if name == "" {
 				name = e.name
 			}
-			bs.cols = append(bs.cols, Column{Name: name, Type: funcs.WireType(e.typ), Nullable: !e.notNull, Identity: e.identity && it.Alias == ""})
+			bs.cols = append(bs.cols, Column{
+				Name:     name,
+				Type:     funcs.WireType(e.typ),
+				Nullable: !e.notNull,
+				Identity: e.identity && it.Alias == "",
+			})
 		}
 		bs.items = append(bs.items, bi)
 	}
 	if assigns > 0 && plain > 0 {
-		return errs.Bind(s.Line, 141, 15, 1, "A SELECT statement that assigns a value to a variable must not be combined with data-retrieval operations.")
+		return errs.Bind(s.Line, 141, 15, 1,
+			"A SELECT statement that assigns a value to a variable must not be combined with "+
+				"data-retrieval operations.")
 	}
 	bs.assigns = assigns > 0
 	return nil
@@ -243,7 +254,9 @@ func (b *binder) star(sc *scope, s *parse.SelectBody, st *parse.StarExpr, bs *bo
 		}
 	}
 	if !found {
-		return errs.Bind(s.Line, 107, 15, 1, "The column prefix '%s' does not match with a table name or alias name used in the query.", st.Qual[len(st.Qual)-1])
+		return errs.Bind(s.Line, 107, 15, 1,
+			"The column prefix '%s' does not match with a table name or alias name used in the query.",
+			st.Qual[len(st.Qual)-1])
 	}
 	return nil
 }
@@ -272,7 +285,8 @@ func (b *binder) orderItems(sc *scope, q *parse.Query, bs *boundSelect) error {
 				}
 			}
 			if !found {
-				return errs.Bind(q.Line, 145, 15, 1, "ORDER BY items must appear in the select list if SELECT DISTINCT is specified.")
+				return errs.Bind(q.Line, 145, 15, 1,
+					"ORDER BY items must appear in the select list if SELECT DISTINCT is specified.")
 			}
 			continue
 		}

@@ -79,7 +79,9 @@ func (b *binder) viewSource(sc *scope, r *Object, alias string, line int) (*from
 	b.viewDepth++
 	defer func() { b.viewDepth-- }()
 	if b.viewDepth > maxViewNesting {
-		return nil, errs.Bind(line, 4429, 16, 1, "View or function '%s' contains a self-reference. Views or functions cannot reference themselves directly or indirectly.", r.Name)
+		return nil, errs.Bind(line, 4429, 16, 1,
+			"View or function '%s' contains a self-reference. Views or functions cannot reference themselves "+
+				"directly or indirectly.", r.Name)
 	}
 	def, perr := b.s.Parse(r.Module.Text)
 	if perr != nil {
@@ -91,7 +93,8 @@ func (b *binder) viewSource(sc *scope, r *Object, alias string, line int) (*from
 	}
 	bq, err := b.query(nil, m.Q, nil)
 	if err != nil {
-		return nil, errs.Bind(line, 4413, 16, 1, "Could not use view or function '%s' because of binding errors.", r.Name)
+		return nil, errs.Bind(line, 4413, 16, 1, "Could not use view or function '%s' because of binding errors.",
+			r.Name)
 	}
 	names := m.Cols
 	return b.queryLeaf(sc, bq, alias, names, line, false)
@@ -103,7 +106,10 @@ func (b *binder) cteSource(sc *scope, c *boundCTE, alias string, line int) (*fro
 		// the recursive reference
 		w := c.work
 		w.used = true
-		return sc.addSource(&source{alias: alias, cols: append([]Column(nil), w.cols...)}, func(*frame) ([]engine.Row, error) { return w.rows, nil })
+		return sc.addSource(
+			&source{alias: alias, cols: append([]Column(nil), w.cols...)},
+			func(*frame) ([]engine.Row, error) { return w.rows, nil },
+		)
 	}
 	q := c.def.Q
 	if set, ok := q.Body.(*parse.SetOp); ok && set.Op == "UNION ALL" && q.Order == nil {
@@ -152,45 +158,54 @@ func (b *binder) recursive(sc *scope, c *boundCTE, set *parse.SetOp, alias strin
 		return b.queryLeaf(sc, both, alias, c.def.Cols, line, false)
 	}
 	if len(step.Columns) != len(anchor.Columns) {
-		return nil, errs.Bind(line, 205, 16, 1, "All queries combined using a UNION, INTERSECT or EXCEPT operator must have an equal number of expressions in their target lists.")
+		return nil, errs.Bind(line, 205, 16, 1,
+			"All queries combined using a UNION, INTERSECT or EXCEPT operator must have an equal number of "+
+				"expressions in their target lists.")
 	}
 	for i := range cols {
 		a := cols[i].Type
 		s := step.Columns[i].Type
 		if a.ID != s.ID && !(a.IsInteger() && s.IsInteger() && a.ID >= s.ID) {
-			return nil, errs.Bind(line, 240, 16, 1, "Types don't match between the anchor and the recursive part in column \"%s\" of recursive query \"%s\".", cols[i].Name, c.def.Name)
+			return nil, errs.Bind(line, 240, 16, 1,
+				"Types don't match between the anchor and the recursive part in column \"%s\" of "+
+					"recursive query \"%s\".", cols[i].Name, c.def.Name)
 		}
 	}
-	bq := &Query{Columns: anchor.Columns, run: func(up *frame, emit func(engine.Row) error) error {
-		rows, err := anchor.all(up)
-		if err != nil {
-			return err
-		}
-		for n := 0; len(rows) > 0; n++ {
-			for _, r := range rows {
-				if err := emit(r); err != nil {
-					return err
-				}
-			}
-			if n == maxRecursion {
-				return errs.New(530, 16, 1, "The statement terminated. The maximum recursion %d has been exhausted before statement completion.", maxRecursion)
-			}
-			work.rows = rows
-			next, err := step.all(up)
+	bq := &Query{
+		Columns: anchor.Columns,
+		run: func(up *frame, emit func(engine.Row) error) error {
+			rows, err := anchor.all(up)
 			if err != nil {
 				return err
 			}
-			for _, r := range next {
-				for i := range r {
-					if r[i], err = sqltypes.Coerce(r[i], cols[i].Type); err != nil {
+			for n := 0; len(rows) > 0; n++ {
+				for _, r := range rows {
+					if err := emit(r); err != nil {
 						return err
 					}
 				}
+				if n == maxRecursion {
+					return errs.New(530, 16, 1,
+						"The statement terminated. The maximum recursion %d has been exhausted before "+
+							"statement completion.", maxRecursion)
+				}
+				work.rows = rows
+				next, err := step.all(up)
+				if err != nil {
+					return err
+				}
+				for _, r := range next {
+					for i := range r {
+						if r[i], err = sqltypes.Coerce(r[i], cols[i].Type); err != nil {
+							return err
+						}
+					}
+				}
+				rows = next
 			}
-			rows = next
-		}
-		return nil
-	}}
+			return nil
+		},
+	}
 	return b.queryLeaf(sc, bq, alias, c.def.Cols, line, false)
 }
 
@@ -211,7 +226,8 @@ func (b *binder) tableFunction(sc *scope, t *parse.TableFunc) (*fromNode, error)
 		return nil, errs.Bind(t.Obj.Line, 208, 16, 1, "Invalid object name '%s'.", t.Obj.String())
 	}
 	if len(args) < fn.Min || len(args) > fn.Max {
-		return nil, errs.Bind(t.Obj.Line, 313, 16, 3, "An insufficient number of arguments were supplied for the procedure or function %s.", t.Obj.String())
+		return nil, errs.Bind(t.Obj.Line, 313, 16, 3,
+			"An insufficient number of arguments were supplied for the procedure or function %s.", t.Obj.String())
 	}
 	cols := append([]Column(nil), fn.Columns...)
 	for i := range cols {

@@ -31,7 +31,8 @@ func isRanking(name string) bool {
 // window binds a function with OVER.
 func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, error) {
 	if sc == nil || sc.noWin || sc.wins == nil {
-		return bexpr{}, errs.Bind(x.Line, 4108, 15, 1, "Windowed functions can only appear in the SELECT or ORDER BY clauses.")
+		return bexpr{}, errs.Bind(x.Line, 4108, 15, 1,
+			"Windowed functions can only appear in the SELECT or ORDER BY clauses.")
 	}
 	w := &winSpec{name: x.Name, agg: agg}
 	var err error
@@ -49,7 +50,8 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 	case agg != nil:
 		w.typ = agg.typ
 	case len(w.order) == 0:
-		return bexpr{}, errs.Bind(x.Line, 4112, 15, 1, "The function '%s' must have an OVER clause with ORDER BY.", x.Name)
+		return bexpr{}, errs.Bind(x.Line, 4112, 15, 1, "The function '%s' must have an OVER clause with ORDER BY.",
+			x.Name)
 	default:
 		w.typ = sqltypes.TBigInt
 		args, err := b.exprs(sc, x.Args)
@@ -86,12 +88,16 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 	*sc.wins = append(*sc.wins, w)
 	slot := w.slot
 	typ := w.typ
-	return bexpr{typ: typ, notNull: agg == nil && w.arg == nil, eval: func(f *frame) (value, error) {
-		if slot < len(f.wins) {
-			return f.wins[slot], nil
-		}
-		return sqltypes.Null(typ), nil
-	}}, nil
+	return bexpr{
+		typ:     typ,
+		notNull: agg == nil && w.arg == nil,
+		eval: func(f *frame) (value, error) {
+			if slot < len(f.wins) {
+				return f.wins[slot], nil
+			}
+			return sqltypes.Null(typ), nil
+		},
+	}, nil
 }
 
 type winRow struct {
@@ -199,7 +205,8 @@ func (w *winSpec) fill(rows []winRow) error {
 				return err
 			}
 			if n <= 0 {
-				return errs.New(4116, 16, 1, "The function 'ntile' takes only a positive int or bigint expression as its input.")
+				return errs.New(4116, 16, 1,
+					"The function 'ntile' takes only a positive int or bigint expression as its input.")
 			}
 			size := int64(len(rows)) / n
 			extra := int64(len(rows)) % n
@@ -238,7 +245,8 @@ func (w *winSpec) neighbour(rows []winRow, i int) (value, error) {
 			return value{}, err
 		}
 		if n < 0 {
-			return value{}, errs.New(8730, 16, 1, "Offset parameter for Lag and Lead functions cannot be a negative value.")
+			return value{}, errs.New(8730, 16, 1,
+				"Offset parameter for Lag and Lead functions cannot be a negative value.")
 		}
 		step = min(n, int64(len(rows)))
 	}

@@ -35,7 +35,12 @@ func New(number int32, class, state uint8, format string, args ...any) *Error {
 // Bind makes an error found while compiling a statement: it ends the batch, and TRY…CATCH of
 // the same batch does not see it.
 func Bind(line int, number int32, class, state uint8, format string, args ...any) *Error {
-	return &Error{Msg: *sqltypes.Errf(number, class, state, format, args...), Line: line, Abort: true, Uncatchable: true}
+	return &Error{
+		Msg:         *sqltypes.Errf(number, class, state, format, args...),
+		Line:        line,
+		Abort:       true,
+		Uncatchable: true,
+	}
 }
 
 // Of turns any error of evaluation or of the engine into an Error. Conversion errors of text

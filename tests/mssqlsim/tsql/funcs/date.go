@@ -16,59 +16,85 @@ func pow10(n int64) *big.Int {
 
 func dateFuncs(m map[string]Func) {
 	part := func(name string, fn func(t time.Time) int) {
-		m[name] = Func{Min: 1, Max: 1, Fixed: sqltypes.TInt, Strict: true, Eval: func(a []value) (value, error) {
-			t, err := temporal(a[0])
-			if err != nil {
-				return t, err
-			}
-			return sqltypes.NewInt(int32(fn(t.Time()))), nil
-		}}
+		m[name] = Func{
+			Min:    1,
+			Max:    1,
+			Fixed:  sqltypes.TInt,
+			Strict: true,
+			Eval: func(a []value) (value, error) {
+				t, err := temporal(a[0])
+				if err != nil {
+					return t, err
+				}
+				return sqltypes.NewInt(int32(fn(t.Time()))), nil
+			},
+		}
 	}
 	part("year", time.Time.Year)
 	part("month", func(t time.Time) int { return int(t.Month()) })
 	part("day", time.Time.Day)
-	m["eomonth"] = Func{Min: 1, Max: 2, Fixed: sqltypes.TDate, Strict: true, Eval: func(a []value) (value, error) {
-		v, err := temporal(a[0])
-		if err != nil {
-			return v, err
-		}
-		n := int64(0)
-		if len(a) == 2 {
-			if n, err = Int(a[1]); err != nil {
-				return value{}, err
+	m["eomonth"] = Func{
+		Min:    1,
+		Max:    2,
+		Fixed:  sqltypes.TDate,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			v, err := temporal(a[0])
+			if err != nil {
+				return v, err
 			}
-		}
-		if n > 120000 || n < -120000 {
-			return value{}, errs.New(517, 16, 1, "Adding a value to a 'date' column caused an overflow.")
-		}
-		t := v.Time()
-		return sqltypes.NewTime(sqltypes.TDate, time.Date(t.Year(), t.Month()+time.Month(n)+1, 0, 0, 0, 0, 0, time.UTC)), nil
-	}}
-	m["datefromparts"] = Func{Min: 3, Max: 3, Fixed: sqltypes.TDate, Strict: true, Eval: func(a []value) (value, error) {
-		var n [3]int64
-		for i := range n {
-			var err error
-			if n[i], err = Int(a[i]); err != nil {
-				return value{}, err
+			n := int64(0)
+			if len(a) == 2 {
+				if n, err = Int(a[1]); err != nil {
+					return value{}, err
+				}
 			}
-		}
-		if n[0] < 1 || n[0] > 9999 || n[1] < 1 || n[1] > 12 || n[2] < 1 || n[2] > 31 {
-			return value{}, errs.New(289, 16, 1, "Cannot construct data type date, some of the arguments have values which are not valid.")
-		}
-		t := time.Date(int(n[0]), time.Month(n[1]), int(n[2]), 0, 0, 0, 0, time.UTC)
-		if int64(t.Day()) != n[2] {
-			return value{}, errs.New(289, 16, 1, "Cannot construct data type date, some of the arguments have values which are not valid.")
-		}
-		return sqltypes.NewTime(sqltypes.TDate, t), nil
-	}}
-	m["isdate"] = Func{Min: 1, Max: 1, Fixed: sqltypes.TInt, Eval: func(a []value) (value, error) {
-		if !a[0].IsNull() && a[0].Type().IsString() && strings.TrimSpace(a[0].Text()) != "" {
-			if _, err := sqltypes.Cast(a[0], sqltypes.TDateTime, 0); err == nil {
-				return sqltypes.NewInt(1), nil
+			if n > 120000 || n < -120000 {
+				return value{}, errs.New(517, 16, 1, "Adding a value to a 'date' column caused an overflow.")
 			}
-		}
-		return sqltypes.NewInt(0), nil
-	}}
+			t := v.Time()
+			return sqltypes.NewTime(sqltypes.TDate,
+				time.Date(t.Year(), t.Month()+time.Month(n)+1, 0, 0, 0, 0, 0, time.UTC)), nil
+		},
+	}
+	m["datefromparts"] = Func{
+		Min:    3,
+		Max:    3,
+		Fixed:  sqltypes.TDate,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			var n [3]int64
+			for i := range n {
+				var err error
+				if n[i], err = Int(a[i]); err != nil {
+					return value{}, err
+				}
+			}
+			if n[0] < 1 || n[0] > 9999 || n[1] < 1 || n[1] > 12 || n[2] < 1 || n[2] > 31 {
+				return value{}, errs.New(289, 16, 1,
+					"Cannot construct data type date, some of the arguments have values which are not valid.")
+			}
+			t := time.Date(int(n[0]), time.Month(n[1]), int(n[2]), 0, 0, 0, 0, time.UTC)
+			if int64(t.Day()) != n[2] {
+				return value{}, errs.New(289, 16, 1,
+					"Cannot construct data type date, some of the arguments have values which are not valid.")
+			}
+			return sqltypes.NewTime(sqltypes.TDate, t), nil
+		},
+	}
+	m["isdate"] = Func{
+		Min:   1,
+		Max:   1,
+		Fixed: sqltypes.TInt,
+		Eval: func(a []value) (value, error) {
+			if !a[0].IsNull() && a[0].Type().IsString() && strings.TrimSpace(a[0].Text()) != "" {
+				if _, err := sqltypes.Cast(a[0], sqltypes.TDateTime, 0); err == nil {
+					return sqltypes.NewInt(1), nil
+				}
+			}
+			return sqltypes.NewInt(0), nil
+		},
+	}
 }
 
 // temporal converts an argument to a date or time; text and numbers become datetime.
@@ -122,15 +148,21 @@ func DatePart(s string) (string, bool) {
 
 // Dated is a function that takes a date part: the type of its result for arguments of the
 // given types, and the function itself.
-func Dated(name, part string, line int, args []sqltypes.Type) (t sqltypes.Type, fn func(a []value) (value, error), err error) {
+func Dated(
+	name, part string,
+	line int,
+	args []sqltypes.Type,
+) (t sqltypes.Type, fn func(a []value) (value, error), err error) {
 	switch name {
 	case "dateadd":
 		t = args[1]
 		if !t.IsTemporal() {
 			t = sqltypes.TDateTime
 		}
-		if (part == "microsecond" || part == "nanosecond") && (t.ID == sqltypes.DateTime || t.ID == sqltypes.SmallDateTime || t.ID == sqltypes.Date) {
-			return t, nil, errs.Bind(line, 9810, 16, 1, "The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
+		if (part == "microsecond" || part == "nanosecond") &&
+			(t.ID == sqltypes.DateTime || t.ID == sqltypes.SmallDateTime || t.ID == sqltypes.Date) {
+			return t, nil, errs.Bind(line, 9810, 16, 1,
+				"The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
 		}
 		typ := t
 		fn = func(a []value) (value, error) { return dateAdd(part, a[0], a[1], typ) }
@@ -262,7 +294,9 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 			return value{}, errDateOverflow(t)
 		}
 		y, m, day := at.Date()
-		first := time.Date(y, m+time.Month(months), 1, at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), at.Location())
+		first := time.Date(
+			y, m+time.Month(months), 1, at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), at.Location(),
+		)
 		last := first.AddDate(0, 1, -1).Day()
 		at = first.AddDate(0, 0, min(day, last)-1)
 	case "day", "dayofyear", "weekday", "week", "iso_week":
@@ -294,7 +328,8 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 			sec = k / 1e9
 			ns = k % 1e9
 		default:
-			return value{}, errs.New(9810, 16, 1, "The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
+			return value{}, errs.New(9810, 16, 1,
+				"The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
 		}
 		if sec > 320_000_000_000 || sec < -320_000_000_000 {
 			return value{}, errDateOverflow(t)
@@ -374,7 +409,9 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 		if wide {
 			name = "datediff_big"
 		}
-		return value{}, errs.New(535, 16, 0, "The %s function resulted in an overflow. The number of dateparts separating two date/time instances is too large. Try to use %s with a less precise datepart.", name, name)
+		return value{}, errs.New(535, 16, 0,
+			"The %s function resulted in an overflow. The number of dateparts separating two date/time instances is "+
+				"too large. Try to use %s with a less precise datepart.", name, name)
 	}
 	if wide {
 		return sqltypes.NewBigInt(n.Int64()), nil

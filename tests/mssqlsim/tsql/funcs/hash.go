@@ -23,7 +23,8 @@ func hashBytes(algorithm string, v value) (value, error) {
 		}
 		b = w.Bytes()
 	default:
-		return value{}, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 2 of hashbytes function.", v.Type().ID.Name())
+		return value{}, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 2 of hashbytes function.",
+			v.Type().ID.Name())
 	}
 	switch strings.ToUpper(algorithm) {
 	case "MD5":

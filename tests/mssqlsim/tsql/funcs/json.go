@@ -16,11 +16,14 @@ func jsonValue(doc, path string) (value, error) {
 	d.UseNumber()
 	var cur any
 	if err := d.Decode(&cur); err != nil {
-		return null, errs.New(13609, 16, 1, "JSON text is not properly formatted. Unexpected character is found at position 0.")
+		return null, errs.New(13609, 16, 1,
+			"JSON text is not properly formatted. Unexpected character is found at position 0.")
 	}
 	path = strings.TrimPrefix(strings.TrimSpace(path), "lax ")
 	if !strings.HasPrefix(path, "$") {
-		return null, errs.New(13607, 16, 1, "JSON path is not properly formatted. Unexpected character '%s' is found at position 0.", sqltypes.CutText(path, 1))
+		return null, errs.New(13607, 16, 1,
+			"JSON path is not properly formatted. Unexpected character '%s' is found at position 0.",
+			sqltypes.CutText(path, 1))
 	}
 	for p := path[1:]; p != ""; {
 		switch {
@@ -53,7 +56,8 @@ func jsonValue(doc, path string) (value, error) {
 			}
 			cur, p = l[n], p[end+1:]
 		default:
-			return null, errs.New(13607, 16, 1, "JSON path is not properly formatted. Unexpected character '%s' is found at position 1.", p[:1])
+			return null, errs.New(13607, 16, 1,
+				"JSON path is not properly formatted. Unexpected character '%s' is found at position 1.", p[:1])
 		}
 	}
 	switch v := cur.(type) {

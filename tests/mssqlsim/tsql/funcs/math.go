@@ -26,18 +26,25 @@ func mathFuncs(m map[string]Func) {
 		case t.ID == sqltypes.TinyInt || t.ID == sqltypes.SmallInt:
 			return sqltypes.Cast(v, sqltypes.TInt, 0)
 		case !t.IsNumber():
-			return v, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 1 of the function.", t.ID.Name())
+			return v, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 1 of the function.",
+				t.ID.Name())
 		}
 		return v, nil
 	}
 	number := func(name string, fn func(v value) (value, error)) {
-		m[name] = Func{Min: 1, Max: 1, Typ: same, Strict: true, Eval: func(a []value) (value, error) {
-			v, err := asNumber(a[0])
-			if err != nil {
-				return v, err
-			}
-			return fn(v)
-		}}
+		m[name] = Func{
+			Min:    1,
+			Max:    1,
+			Typ:    same,
+			Strict: true,
+			Eval: func(a []value) (value, error) {
+				v, err := asNumber(a[0])
+				if err != nil {
+					return v, err
+				}
+				return fn(v)
+			},
+		}
 	}
 	number("abs", func(v value) (value, error) {
 		if sqltypes.Order(v, sqltypes.NewInt(0)) < 0 {
@@ -80,96 +87,128 @@ func mathFuncs(m map[string]Func) {
 	}
 	number("ceiling", whole(true))
 	number("floor", whole(false))
-	m["round"] = Func{Min: 2, Max: 3, Typ: same, Strict: true, Eval: func(a []value) (value, error) {
-		v, err := asNumber(a[0])
-		if err != nil {
-			return v, err
-		}
-		n, err := Int(a[1])
-		if err != nil {
-			return value{}, err
-		}
-		cut := false
-		if len(a) == 3 {
-			c, err := Int(a[2])
-			if err != nil {
-				return value{}, err
-			}
-			cut = c != 0
-		}
-		return round(v, n, cut)
-	}}
-	float := func(name string, fn func(x float64) float64) {
-		m[name] = Func{Min: 1, Max: 1, Fixed: sqltypes.TFloat, Strict: true, Eval: func(a []value) (value, error) {
-			v, err := sqltypes.Cast(a[0], sqltypes.TFloat, 0)
+	m["round"] = Func{
+		Min:    2,
+		Max:    3,
+		Typ:    same,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			v, err := asNumber(a[0])
 			if err != nil {
 				return v, err
 			}
-			r := fn(v.Float64())
-			if math.IsNaN(r) || math.IsInf(r, 0) {
-				return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
+			n, err := Int(a[1])
+			if err != nil {
+				return value{}, err
 			}
-			return sqltypes.NewFloat(r), nil
-		}}
+			cut := false
+			if len(a) == 3 {
+				c, err := Int(a[2])
+				if err != nil {
+					return value{}, err
+				}
+				cut = c != 0
+			}
+			return round(v, n, cut)
+		},
+	}
+	float := func(name string, fn func(x float64) float64) {
+		m[name] = Func{
+			Min:    1,
+			Max:    1,
+			Fixed:  sqltypes.TFloat,
+			Strict: true,
+			Eval: func(a []value) (value, error) {
+				v, err := sqltypes.Cast(a[0], sqltypes.TFloat, 0)
+				if err != nil {
+					return v, err
+				}
+				r := fn(v.Float64())
+				if math.IsNaN(r) || math.IsInf(r, 0) {
+					return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
+				}
+				return sqltypes.NewFloat(r), nil
+			},
+		}
 	}
 	float("sqrt", math.Sqrt)
 	float("square", func(x float64) float64 { return x * x })
 	float("exp", math.Exp)
 	float("log10", math.Log10)
-	m["log"] = Func{Min: 1, Max: 2, Fixed: sqltypes.TFloat, Strict: true, Eval: func(a []value) (value, error) {
-		v, err := sqltypes.Cast(a[0], sqltypes.TFloat, 0)
-		if err != nil {
-			return v, err
-		}
-		r := math.Log(v.Float64())
-		if len(a) == 2 {
-			b, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
+	m["log"] = Func{
+		Min:    1,
+		Max:    2,
+		Fixed:  sqltypes.TFloat,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			v, err := sqltypes.Cast(a[0], sqltypes.TFloat, 0)
 			if err != nil {
-				return b, err
+				return v, err
 			}
-			r /= math.Log(b.Float64())
-		}
-		if math.IsNaN(r) || math.IsInf(r, 0) {
-			return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
-		}
-		return sqltypes.NewFloat(r), nil
-	}}
-	m["pi"] = Func{Fixed: sqltypes.TFloat, Eval: func([]value) (value, error) { return sqltypes.NewFloat(math.Pi), nil }}
-	m["power"] = Func{Min: 2, Max: 2, Typ: same, Strict: true, Eval: func(a []value) (value, error) {
-		v, err := asNumber(a[0])
-		if err != nil {
-			return v, err
-		}
-		x, err := sqltypes.Cast(v, sqltypes.TFloat, 0)
-		if err != nil {
-			return x, err
-		}
-		y, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
-		if err != nil {
-			return y, err
-		}
-		r := math.Pow(x.Float64(), y.Float64())
-		if math.IsNaN(r) || math.IsInf(r, 0) {
-			return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
-		}
-		return sqltypes.Cast(sqltypes.NewFloat(r), v.Type(), 0)
-	}}
-	extreme := func(sign int) Func {
-		return Func{Min: 1, Max: 254, Typ: func(args []sqltypes.Type) sqltypes.Type {
-			var t sqltypes.Type
-			for _, a := range args {
-				t = sqltypes.Unify(t, a)
-			}
-			return WireType(t)
-		}, Eval: func(a []value) (value, error) {
-			best := a[0]
-			for _, v := range a[1:] {
-				if !v.IsNull() && (best.IsNull() || sqltypes.Order(v, best)*sign > 0) {
-					best = v
+			r := math.Log(v.Float64())
+			if len(a) == 2 {
+				b, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
+				if err != nil {
+					return b, err
 				}
+				r /= math.Log(b.Float64())
 			}
-			return best, nil
-		}}
+			if math.IsNaN(r) || math.IsInf(r, 0) {
+				return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
+			}
+			return sqltypes.NewFloat(r), nil
+		},
+	}
+	m["pi"] = Func{
+		Fixed: sqltypes.TFloat,
+		Eval:  func([]value) (value, error) { return sqltypes.NewFloat(math.Pi), nil },
+	}
+	m["power"] = Func{
+		Min:    2,
+		Max:    2,
+		Typ:    same,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			v, err := asNumber(a[0])
+			if err != nil {
+				return v, err
+			}
+			x, err := sqltypes.Cast(v, sqltypes.TFloat, 0)
+			if err != nil {
+				return x, err
+			}
+			y, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
+			if err != nil {
+				return y, err
+			}
+			r := math.Pow(x.Float64(), y.Float64())
+			if math.IsNaN(r) || math.IsInf(r, 0) {
+				return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
+			}
+			return sqltypes.Cast(sqltypes.NewFloat(r), v.Type(), 0)
+		},
+	}
+	extreme := func(sign int) Func {
+		return Func{
+			Min: 1,
+			Max: 254,
+			Typ: func(args []sqltypes.Type) sqltypes.Type {
+				var t sqltypes.Type
+				for _, a := range args {
+					t = sqltypes.Unify(t, a)
+				}
+				return WireType(t)
+			},
+			Eval: func(a []value) (value, error) {
+				best := a[0]
+				for _, v := range a[1:] {
+					if !v.IsNull() && (best.IsNull() || sqltypes.Order(v, best)*sign > 0) {
+						best = v
+					}
+				}
+				return best, nil
+			},
+		}
 	}
 	m["greatest"], m["least"] = extreme(1), extreme(-1)
 }

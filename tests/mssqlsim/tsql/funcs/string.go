@@ -53,9 +53,15 @@ func stringFuncs(m map[string]Func) {
 	m["len"] = text(1, 1, bigOrInt, func(a []value) (value, error) {
 		return sqltypes.NewInt(int32(sqltypes.TextLen(strings.TrimRight(Text(a[0]), " ")))), nil
 	})
-	m["datalength"] = Func{Min: 1, Max: 1, Typ: bigOrInt, Strict: true, Eval: func(a []value) (value, error) {
-		return sqltypes.NewInt(int32(dataLength(a[0]))), nil
-	}}
+	m["datalength"] = Func{
+		Min:    1,
+		Max:    1,
+		Typ:    bigOrInt,
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			return sqltypes.NewInt(int32(dataLength(a[0]))), nil
+		},
+	}
 	m["left"] = text(2, 2, textType, func(a []value) (value, error) {
 		n, err := Int(a[1])
 		if err == nil && n < 0 {
@@ -72,35 +78,44 @@ func stringFuncs(m map[string]Func) {
 		l := int64(sqltypes.TextLen(s))
 		return like(a[0], substr(s, max(l-n+1, 1), n)), err
 	})
-	m["substring"] = Func{Min: 3, Max: 3, Strict: true, Typ: func(a []sqltypes.Type) sqltypes.Type {
-		if a[0].IsBinary() {
-			return a[0]
-		}
-		return textType(a)
-	}, Eval: func(a []value) (value, error) {
-		start, err := Int(a[1])
-		if err != nil {
-			return value{}, err
-		}
-		n, err := Int(a[2])
-		if err != nil {
-			return value{}, err
-		}
-		if n < 0 {
-			return value{}, errs.New(537, 16, 3, "Invalid length parameter passed to the LEFT or SUBSTRING function.")
-		}
-		if a[0].Type().IsBinary() {
-			b := a[0].Bytes()
-			if start < 1 {
-				n += start - 1
-				start = 1
+	m["substring"] = Func{
+		Min:    3,
+		Max:    3,
+		Strict: true,
+		Typ: func(a []sqltypes.Type) sqltypes.Type {
+			if a[0].IsBinary() {
+				return a[0]
 			}
-			lo := min(start-1, int64(len(b)))
-			return sqltypes.NewBinary(b[lo:max(lo, min(lo+n, int64(len(b))))]), nil
-		}
-		return like(a[0], substr(Text(a[0]), start, n)), nil
-	}}
-	m["charindex"] = text(2, 3, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TInt }, func(a []value) (value, error) {
+			return textType(a)
+		},
+		Eval: func(a []value) (value, error) {
+			start, err := Int(a[1])
+			if err != nil {
+				return value{}, err
+			}
+			n, err := Int(a[2])
+			if err != nil {
+				return value{}, err
+			}
+			if n < 0 {
+				return value{}, errs.New(537, 16, 3,
+					"Invalid length parameter passed to the LEFT or SUBSTRING function.")
+			}
+			if a[0].Type().IsBinary() {
+				b := a[0].Bytes()
+				if start < 1 {
+					n += start - 1
+					start = 1
+				}
+				lo := min(start-1, int64(len(b)))
+				return sqltypes.NewBinary(b[lo:max(lo, min(lo+n, int64(len(b))))]), nil
+			}
+			return like(a[0], substr(Text(a[0]), start, n)), nil
+		},
+	}
+	m["charindex"] = text(2, 3, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TInt
+	}, func(a []value) (value, error) {
 		start := int64(1)
 		if len(a) == 3 {
 			var err error
@@ -110,7 +125,9 @@ func stringFuncs(m map[string]Func) {
 		}
 		return sqltypes.NewInt(int32(charIndex(Text(a[0]), Text(a[1]), start))), nil
 	})
-	m["patindex"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TInt }, func(a []value) (value, error) {
+	m["patindex"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TInt
+	}, func(a []value) (value, error) {
 		return sqltypes.NewInt(int32(patIndex(Text(a[0]), Text(a[1])))), nil
 	})
 	m["replace"] = text(3, 3, longText, func(a []value) (value, error) {
@@ -146,28 +163,36 @@ func stringFuncs(m map[string]Func) {
 		}
 		return like(a[0], strings.Repeat(s, int(n))), nil
 	})
-	m["space"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TVarChar(8000) }, func(a []value) (value, error) {
+	m["space"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TVarChar(8000)
+	}, func(a []value) (value, error) {
 		n, err := Int(a[0])
 		if err != nil || n < 0 {
 			return sqltypes.Null(sqltypes.TVarChar(8000)), err
 		}
 		return sqltypes.NewVarChar(strings.Repeat(" ", int(min(n, 8000)))), nil
 	})
-	m["ascii"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TInt }, func(a []value) (value, error) {
+	m["ascii"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TInt
+	}, func(a []value) (value, error) {
 		b := sqltypes.Encode1252(Text(a[0]))
 		if len(b) == 0 {
 			return sqltypes.Null(sqltypes.TInt), nil
 		}
 		return sqltypes.NewInt(int32(b[0])), nil
 	})
-	m["unicode"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TInt }, func(a []value) (value, error) {
+	m["unicode"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TInt
+	}, func(a []value) (value, error) {
 		u := utf16.Encode([]rune(Text(a[0])))
 		if len(u) == 0 {
 			return sqltypes.Null(sqltypes.TInt), nil
 		}
 		return sqltypes.NewInt(int32(u[0])), nil
 	})
-	m["char"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TVarChar(1) }, func(a []value) (value, error) {
+	m["char"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TVarChar(1)
+	}, func(a []value) (value, error) {
 		n, err := Int(a[0])
 		if err != nil || n < 0 || n > 255 {
 			return sqltypes.Null(sqltypes.TVarChar(1)), err
@@ -181,7 +206,9 @@ func stringFuncs(m map[string]Func) {
 		}
 		return sqltypes.NewNVarChar(string(rune(n))), nil
 	})
-	m["quotename"] = text(1, 2, func([]sqltypes.Type) sqltypes.Type { return fixedNV(258) }, func(a []value) (value, error) {
+	m["quotename"] = text(1, 2, func([]sqltypes.Type) sqltypes.Type {
+		return fixedNV(258)
+	}, func(a []value) (value, error) {
 		q := "["
 		if len(a) == 2 {
 			q = Text(a[1])
@@ -212,16 +239,23 @@ func stringFuncs(m map[string]Func) {
 		return sqltypes.NewNVarChar(open + strings.ReplaceAll(s, closing, closing+closing) + closing), nil
 	})
 	m["concat"] = Func{Min: 2, Max: 254, Typ: concatType, Eval: func(a []value) (value, error) { return concat("", a) }}
-	m["concat_ws"] = Func{Min: 3, Max: 254, Typ: concatType, Eval: func(a []value) (value, error) {
-		l := make([]value, 0, len(a))
-		for _, v := range a[1:] {
-			if !v.IsNull() {
-				l = append(l, v)
+	m["concat_ws"] = Func{
+		Min: 3,
+		Max: 254,
+		Typ: concatType,
+		Eval: func(a []value) (value, error) {
+			l := make([]value, 0, len(a))
+			for _, v := range a[1:] {
+				if !v.IsNull() {
+					l = append(l, v)
+				}
 			}
-		}
-		return concat(Text(a[0]), l)
-	}}
-	m["str"] = text(1, 3, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TVarChar(8000) }, func(a []value) (value, error) {
+			return concat(Text(a[0]), l)
+		},
+	}
+	m["str"] = text(1, 3, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TVarChar(8000)
+	}, func(a []value) (value, error) {
 		f, err := sqltypes.Cast(a[0], sqltypes.TFloat, 0)
 		if err != nil {
 			return f, err
@@ -249,7 +283,9 @@ func stringFuncs(m map[string]Func) {
 	m["translate"] = text(3, 3, longText, func(a []value) (value, error) {
 		from, to := []rune(Text(a[1])), []rune(Text(a[2]))
 		if len(from) != len(to) {
-			return value{}, errs.New(9828, 16, 1, "The second and third arguments of the TRANSLATE built-in function must contain an equal number of characters.")
+			return value{}, errs.New(9828, 16, 1,
+				"The second and third arguments of the TRANSLATE built-in function must contain an equal number "+
+					"of characters.")
 		}
 		return like(a[0], strings.Map(func(r rune) rune {
 			for i, c := range from {
@@ -260,7 +296,9 @@ func stringFuncs(m map[string]Func) {
 			return r
 		}, Text(a[0]))), nil
 	})
-	m["parsename"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type { return fixedNV(128) }, func(a []value) (value, error) {
+	m["parsename"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type {
+		return fixedNV(128)
+	}, func(a []value) (value, error) {
 		n, err := Int(a[1])
 		null := sqltypes.Null(fixedNV(128))
 		o, ok := parse.SplitName(Text(a[0]))
@@ -273,23 +311,38 @@ func stringFuncs(m map[string]Func) {
 		}
 		return sqltypes.NewNVarChar(parts[n-1]), nil
 	})
-	m["hashbytes"] = Func{Min: 2, Max: 2, Fixed: sqltypes.TVarBinary(8000), Strict: true, Eval: func(a []value) (value, error) {
-		return hashBytes(Text(a[0]), a[1])
-	}}
-	m["formatmessage"] = Func{Min: 1, Max: 21, Fixed: fixedNV(2047), Eval: func(a []value) (value, error) {
-		if a[0].IsNull() || !a[0].Type().IsString() {
-			return sqltypes.Null(fixedNV(2047)), nil
-		}
-		s, err := FormatMessage(a[0].Text(), a[1:])
-		if err != nil {
-			return sqltypes.Null(fixedNV(2047)), nil
-		}
-		return sqltypes.NewNVarChar(s), nil
-	}}
-	m["json_value"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type { return fixedNV(4000) }, func(a []value) (value, error) {
+	m["hashbytes"] = Func{
+		Min:    2,
+		Max:    2,
+		Fixed:  sqltypes.TVarBinary(8000),
+		Strict: true,
+		Eval: func(a []value) (value, error) {
+			return hashBytes(Text(a[0]), a[1])
+		},
+	}
+	m["formatmessage"] = Func{
+		Min:   1,
+		Max:   21,
+		Fixed: fixedNV(2047),
+		Eval: func(a []value) (value, error) {
+			if a[0].IsNull() || !a[0].Type().IsString() {
+				return sqltypes.Null(fixedNV(2047)), nil
+			}
+			s, err := FormatMessage(a[0].Text(), a[1:])
+			if err != nil {
+				return sqltypes.Null(fixedNV(2047)), nil
+			}
+			return sqltypes.NewNVarChar(s), nil
+		},
+	}
+	m["json_value"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type {
+		return fixedNV(4000)
+	}, func(a []value) (value, error) {
 		return jsonValue(Text(a[0]), Text(a[1]))
 	})
-	m["isjson"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return sqltypes.TInt }, func(a []value) (value, error) {
+	m["isjson"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
+		return sqltypes.TInt
+	}, func(a []value) (value, error) {
 		s := strings.TrimSpace(Text(a[0]))
 		ok := json.Valid([]byte(s)) && (strings.HasPrefix(s, "{") || strings.HasPrefix(s, "["))
 		if ok {
@@ -297,18 +350,23 @@ func stringFuncs(m map[string]Func) {
 		}
 		return sqltypes.NewInt(0), nil
 	})
-	m["isnumeric"] = Func{Min: 1, Max: 1, Fixed: sqltypes.TInt, Eval: func(a []value) (value, error) {
-		if !a[0].IsNull() {
-			if a[0].Type().IsNumber() {
-				return sqltypes.NewInt(1), nil
+	m["isnumeric"] = Func{
+		Min:   1,
+		Max:   1,
+		Fixed: sqltypes.TInt,
+		Eval: func(a []value) (value, error) {
+			if !a[0].IsNull() {
+				if a[0].Type().IsNumber() {
+					return sqltypes.NewInt(1), nil
+				}
+				s := strings.TrimSpace(Text(a[0]))
+				if _, err := sqltypes.Cast(sqltypes.NewVarChar(s), sqltypes.TFloat, 0); err == nil && s != "" {
+					return sqltypes.NewInt(1), nil
+				}
 			}
-			s := strings.TrimSpace(Text(a[0]))
-			if _, err := sqltypes.Cast(sqltypes.NewVarChar(s), sqltypes.TFloat, 0); err == nil && s != "" {
-				return sqltypes.NewInt(1), nil
-			}
-		}
-		return sqltypes.NewInt(0), nil
-	}}
+			return sqltypes.NewInt(0), nil
+		},
+	}
 }
 
 func dataLength(v value) int {

@@ -8,7 +8,13 @@ import (
 )
 
 // AddCapture makes the job of change data capture for a database: one that runs all the time, or cleans up at night.
-func AddCapture(now time.Time, in *engine.Instance, id engine.SessionID, database string, settings engine.CaptureJob) (*engine.Job, error) {
+func AddCapture(
+	now time.Time,
+	in *engine.Instance,
+	id engine.SessionID,
+	database string,
+	settings engine.CaptureJob,
+) (*engine.Job, error) {
 	kind := settings.Kind
 	agent, err := in.ReadAgent(now, id, "sp_cdc_add_job")
 	if err != nil {
@@ -20,16 +26,51 @@ func AddCapture(now time.Time, in *engine.Instance, id engine.SessionID, databas
 			return nil, alreadyThere("@job_name", name)
 		}
 	}
-	step := engine.JobStep{Name: "Change Data Capture Collection Agent", Subsystem: "TSQL", Database: database, Command: "WHILE 1 = 1 WAITFOR DELAY '00:00:05'", OnSuccess: 1, OnFail: 2}
-	schedule := &engine.Schedule{Name: "CDC capture agent schedule.", Enabled: true, FreqType: engine.FreqAgentStart, EndDate: 99991231, EndTime: 235959}
+	step := engine.JobStep{
+		Name:      "Change Data Capture Collection Agent",
+		Subsystem: "TSQL",
+		Database:  database,
+		Command:   "WHILE 1 = 1 WAITFOR DELAY '00:00:05'",
+		OnSuccess: 1,
+		OnFail:    2,
+	}
+	schedule := &engine.Schedule{
+		Name:     "CDC capture agent schedule.",
+		Enabled:  true,
+		FreqType: engine.FreqAgentStart,
+		EndDate:  99991231,
+		EndTime:  235959,
+	}
 	if kind == "cleanup" {
 		step.Name = "Change Data Capture Cleanup Agent"
 		step.Command = "SELECT 1"
-		schedule = &engine.Schedule{Name: "CDC cleanup agent schedule.", Enabled: true, FreqType: engine.FreqDaily, Interval: 1, SubdayType: 1, StartDate: 20000101, EndDate: 99991231, StartTime: 20000, EndTime: 235959}
+		schedule = &engine.Schedule{
+			Name:       "CDC cleanup agent schedule.",
+			Enabled:    true,
+			FreqType:   engine.FreqDaily,
+			Interval:   1,
+			SubdayType: 1,
+			StartDate:  20000101,
+			EndDate:    99991231,
+			StartTime:  20000,
+			EndTime:    235959,
+		}
 	}
 	step.UID, schedule.UID, schedule.ID, schedule.Owner = in.NewGUID(), in.NewGUID(), in.NewID(id), in.LoginSID(id)
-	job := &engine.Job{ID: in.NewGUID(), Name: name, Enabled: true, StartStep: 1, Owner: schedule.Owner, Created: in.WallTime(), Modified: in.WallTime(),
-		Version: 1, Local: true, Capture: &settings, Steps: []engine.JobStep{step}, Schedules: []int{schedule.ID}}
+	job := &engine.Job{
+		ID:        in.NewGUID(),
+		Name:      name,
+		Enabled:   true,
+		StartStep: 1,
+		Owner:     schedule.Owner,
+		Created:   in.WallTime(),
+		Modified:  in.WallTime(),
+		Version:   1,
+		Local:     true,
+		Capture:   &settings,
+		Steps:     []engine.JobStep{step},
+		Schedules: []int{schedule.ID},
+	}
 	in.ChangeAgent(id, func(a *engine.Agent) {
 		a.PutSchedule(schedule)
 		a.PutJob(job)
@@ -38,7 +79,14 @@ func AddCapture(now time.Time, in *engine.Instance, id engine.SessionID, databas
 }
 
 // ChangeCapture changes the settings of such a job; false without one.
-func ChangeCapture(now time.Time, in *engine.Instance, id engine.SessionID, database engine.DatabaseID, kind string, change func(*engine.CaptureJob)) (bool, error) {
+func ChangeCapture(
+	now time.Time,
+	in *engine.Instance,
+	id engine.SessionID,
+	database engine.DatabaseID,
+	kind string,
+	change func(*engine.CaptureJob),
+) (bool, error) {
 	agent, err := in.ReadAgent(now, id, "sp_cdc_change_job")
 	if err != nil {
 		return false, err

@@ -13,7 +13,8 @@ import (
 func (c *Call) job() (*engine.Job, error) {
 	j, err := c.named()
 	if err == nil && c.in.AgentStarting() {
-		return nil, errs.New(14258, 16, 1, "Cannot perform this operation while SQLServerAgent is starting. Try again later.")
+		return nil, errs.New(14258, 16, 1,
+			"Cannot perform this operation while SQLServerAgent is starting. Try again later.")
 	}
 	return j, err
 }
@@ -78,9 +79,12 @@ func (c *Call) jobOptions(j *engine.Job) error {
 	c.num("@delete_level", &j.DeleteLevel)
 	if c.has("@category_name") {
 		name := c.string("@category_name")
-		i := slices.IndexFunc(c.a.Categories, func(x *engine.Category) bool { return x.Class == 1 && sqltypes.EqualText(x.Name, name) })
+		i := slices.IndexFunc(c.a.Categories, func(x *engine.Category) bool {
+			return x.Class == 1 && sqltypes.EqualText(x.Name, name)
+		})
 		if i < 0 {
-			return errs.New(14234, 16, 1, "The specified '@category_name' is invalid (valid values are returned by sp_help_category).")
+			return errs.New(14234, 16, 1,
+				"The specified '@category_name' is invalid (valid values are returned by sp_help_category).")
 		}
 		j.Category = c.a.Categories[i].ID
 	}
@@ -89,7 +93,9 @@ func (c *Call) jobOptions(j *engine.Job) error {
 	} else if name != "" {
 		i := slices.IndexFunc(c.a.Operators, func(x *engine.Operator) bool { return sqltypes.EqualText(x.Name, name) })
 		if i < 0 {
-			return errs.New(14234, 16, 1, "The specified '@notify_email_operator_name' is invalid (valid values are returned by sp_help_operator).")
+			return errs.New(14234, 16, 1,
+				"The specified '@notify_email_operator_name' is invalid (valid values are returned by "+
+					"sp_help_operator).")
 		}
 		j.EmailOperator = c.a.Operators[i].ID
 	}
@@ -102,8 +108,16 @@ func (c *Call) addJob() error {
 		return alreadyThere("@job_name", name)
 	}
 	in := c.in
-	j := &engine.Job{ID: in.NewGUID(), Name: name, Description: "No description available.", Enabled: true, StartStep: 1, NotifyEventLog: 2,
-		Owner: in.LoginSID(c.id), Created: in.WallTime()}
+	j := &engine.Job{
+		ID:             in.NewGUID(),
+		Name:           name,
+		Description:    "No description available.",
+		Enabled:        true,
+		StartStep:      1,
+		NotifyEventLog: 2,
+		Owner:          in.LoginSID(c.id),
+		Created:        in.WallTime(),
+	}
 	if err := c.jobOptions(j); err != nil {
 		return err
 	}
@@ -140,7 +154,9 @@ func (c *Call) deleteJob() error {
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 		a.DropJob(j.ID)
 		if unused {
-			a.DropSchedules(func(s *engine.Schedule) bool { return slices.Contains(j.Schedules, s.ID) && a.Users(s.ID) == 0 })
+			a.DropSchedules(func(s *engine.Schedule) bool {
+				return slices.Contains(j.Schedules, s.ID) && a.Users(s.ID) == 0
+			})
 		}
 	})
 	return c.err

@@ -84,7 +84,9 @@ func (c *Call) owner(to *[]byte) error {
 			return nil
 		}
 	}
-	return errs.New(14234, 16, 1, "The specified '@owner_login_name' is invalid (valid values are returned by sp_helplogins [excluding Windows NT groups]).")
+	return errs.New(14234, 16, 1,
+		"The specified '@owner_login_name' is invalid (valid values are returned by sp_helplogins [excluding "+
+			"Windows NT groups]).")
 }
 
 type procedure struct {
@@ -123,33 +125,78 @@ func (c *Call) Run(now time.Time, in *engine.Instance, id engine.SessionID, tell
 // procedures are those of msdb with their parameters in order, the needed ones with an exclamation mark.
 func procedures(name string) (procedure, bool) {
 	const (
-		job      = "@job_id @job_name "
-		notify   = "@notify_level_eventlog @notify_level_email @notify_level_netsend @notify_level_page @notify_email_operator_name @notify_netsend_operator_name @notify_page_operator_name @delete_level "
-		step     = "@subsystem @command @additional_parameters @cmdexec_success_code @on_success_action @on_success_step_id @on_fail_action @on_fail_step_id @server @database_name @database_user_name @retry_attempts @retry_interval @os_run_priority @output_file_name @flags @proxy_id @proxy_name "
-		schedule = "@enabled @freq_type @freq_interval @freq_subday_type @freq_subday_interval @freq_relative_interval @freq_recurrence_factor @active_start_date @active_end_date @active_start_time @active_end_time "
+		job    = "@job_id @job_name "
+		notify = "@notify_level_eventlog @notify_level_email @notify_level_netsend @notify_level_page " +
+			"@notify_email_operator_name @notify_netsend_operator_name @notify_page_operator_name @delete_level "
+		step = "@subsystem @command @additional_parameters @cmdexec_success_code @on_success_action " +
+			"@on_success_step_id @on_fail_action @on_fail_step_id @server @database_name @database_user_name " +
+			"@retry_attempts @retry_interval @os_run_priority @output_file_name @flags @proxy_id @proxy_name "
+		schedule = "@enabled @freq_type @freq_interval @freq_subday_type @freq_subday_interval " +
+			"@freq_relative_interval @freq_recurrence_factor @active_start_date @active_end_date @active_start_time " +
+			"@active_end_time "
 	)
 	p, ok := map[string]procedure{
-		"sp_add_job":          {run: (*Call).addJob, params: "@job_name! @enabled @description @start_step_id @category_name @category_id @owner_login_name " + notify + "@job_id @originating_server"},
-		"sp_update_job":       {run: (*Call).updateJob, params: job + "@new_name @enabled @description @start_step_id @category_name @owner_login_name " + notify + "@automatic_post"},
-		"sp_delete_job":       {run: (*Call).deleteJob, params: job + "@originating_server @delete_history @delete_unused_schedule"},
-		"sp_add_jobstep":      {run: (*Call).addStep, params: job + "@step_id @step_name! " + step + "@step_uid"},
-		"sp_update_jobstep":   {run: (*Call).updateStep, params: job + "@step_id! @step_name " + step},
-		"sp_delete_jobstep":   {run: (*Call).deleteStep, params: job + "@step_id!"},
-		"sp_add_schedule":     {run: (*Call).addSchedule, params: "@schedule_name! " + schedule + "@owner_login_name @schedule_uid @schedule_id @originating_server"},
-		"sp_update_schedule":  {run: (*Call).updateSchedule, params: "@schedule_id @name @new_name " + schedule + "@owner_login_name @automatic_post"},
-		"sp_delete_schedule":  {run: (*Call).deleteSchedule, params: "@schedule_id @schedule_name @force_delete @automatic_post"},
-		"sp_attach_schedule":  {run: (*Call).attachSchedule, params: job + "@schedule_id @schedule_name @automatic_post"},
-		"sp_detach_schedule":  {run: (*Call).detachSchedule, params: job + "@schedule_id @schedule_name @delete_unused_schedule @automatic_post"},
-		"sp_add_jobschedule":  {run: (*Call).addJobSchedule, params: job + "@name! " + schedule + "@schedule_id @automatic_post @schedule_uid"},
+		"sp_add_job": {
+			run: (*Call).addJob,
+			params: "@job_name! @enabled @description @start_step_id @category_name @category_id @owner_login_name " +
+				notify + "@job_id @originating_server",
+		},
+		"sp_update_job": {
+			run: (*Call).updateJob,
+			params: job + "@new_name @enabled @description @start_step_id @category_name @owner_login_name " + notify +
+				"@automatic_post",
+		},
+		"sp_delete_job": {
+			run:    (*Call).deleteJob,
+			params: job + "@originating_server @delete_history @delete_unused_schedule",
+		},
+		"sp_add_jobstep":    {run: (*Call).addStep, params: job + "@step_id @step_name! " + step + "@step_uid"},
+		"sp_update_jobstep": {run: (*Call).updateStep, params: job + "@step_id! @step_name " + step},
+		"sp_delete_jobstep": {run: (*Call).deleteStep, params: job + "@step_id!"},
+		"sp_add_schedule": {
+			run:    (*Call).addSchedule,
+			params: "@schedule_name! " + schedule + "@owner_login_name @schedule_uid @schedule_id @originating_server",
+		},
+		"sp_update_schedule": {
+			run:    (*Call).updateSchedule,
+			params: "@schedule_id @name @new_name " + schedule + "@owner_login_name @automatic_post",
+		},
+		"sp_delete_schedule": {
+			run:    (*Call).deleteSchedule,
+			params: "@schedule_id @schedule_name @force_delete @automatic_post",
+		},
+		"sp_attach_schedule": {
+			run:    (*Call).attachSchedule,
+			params: job + "@schedule_id @schedule_name @automatic_post",
+		},
+		"sp_detach_schedule": {
+			run:    (*Call).detachSchedule,
+			params: job + "@schedule_id @schedule_name @delete_unused_schedule @automatic_post",
+		},
+		"sp_add_jobschedule": {
+			run:    (*Call).addJobSchedule,
+			params: job + "@name! " + schedule + "@schedule_id @automatic_post @schedule_uid",
+		},
 		"sp_add_jobserver":    {run: (*Call).addServer, params: job + "@server_name @automatic_post"},
 		"sp_delete_jobserver": {run: (*Call).deleteServer, params: job + "@server_name"},
-		"sp_start_job":        {run: (*Call).startJob, params: "@job_name @job_id @error_flag @server_name @step_name @output_flag"},
-		"sp_stop_job":         {run: (*Call).stopJob, params: "@job_name @job_id @originating_server @server_name"},
-		"sp_add_category":     {run: (*Call).addCategory, params: "@class @type @name!"},
-		"sp_delete_category":  {run: (*Call).deleteCategory, params: "@class @name!"},
-		"sp_add_operator":     {run: (*Call).addOperator, params: "@name! @enabled @email_address @pager_address @weekday_pager_start_time @weekday_pager_end_time @saturday_pager_start_time @saturday_pager_end_time @sunday_pager_start_time @sunday_pager_end_time @pager_days @netsend_address @category_name"},
-		"sp_update_operator":  {run: (*Call).updateOperator, params: "@name! @new_name @enabled @email_address @pager_address"},
-		"sp_delete_operator":  {run: (*Call).deleteOperator, params: "@name! @reassign_to_operator"},
+		"sp_start_job": {
+			run:    (*Call).startJob,
+			params: "@job_name @job_id @error_flag @server_name @step_name @output_flag",
+		},
+		"sp_stop_job":        {run: (*Call).stopJob, params: "@job_name @job_id @originating_server @server_name"},
+		"sp_add_category":    {run: (*Call).addCategory, params: "@class @type @name!"},
+		"sp_delete_category": {run: (*Call).deleteCategory, params: "@class @name!"},
+		"sp_add_operator": {
+			run: (*Call).addOperator,
+			params: "@name! @enabled @email_address @pager_address @weekday_pager_start_time @weekday_pager_end_time " +
+				"@saturday_pager_start_time @saturday_pager_end_time @sunday_pager_start_time @sunday_pager_end_time " +
+				"@pager_days @netsend_address @category_name",
+		},
+		"sp_update_operator": {
+			run:    (*Call).updateOperator,
+			params: "@name! @new_name @enabled @email_address @pager_address",
+		},
+		"sp_delete_operator": {run: (*Call).deleteOperator, params: "@name! @reassign_to_operator"},
 	}[name]
 	return p, ok
 }
@@ -161,8 +208,10 @@ func (c *Call) bind(params []string, args []param.Arg) error {
 		if params[i] == p {
 			continue
 		}
-		if !slices.ContainsFunc(args, func(a param.Arg) bool { return a.Name == params[i] }) && (i >= len(args) || args[i].Name != "") {
-			return errs.New(201, 16, 4, "Procedure or function '%s' expects parameter '%s', which was not supplied.", c.proc, params[i])
+		if !slices.ContainsFunc(args, func(a param.Arg) bool { return a.Name == params[i] }) &&
+			(i >= len(args) || args[i].Name != "") {
+			return errs.New(201, 16, 4, "Procedure or function '%s' expects parameter '%s', which was not supplied.",
+				c.proc, params[i])
 		}
 	}
 	l, err := param.Named(c.proc, args, params...)

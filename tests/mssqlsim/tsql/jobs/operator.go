@@ -12,7 +12,9 @@ import (
 func (c *Call) addCategory() error {
 	name := c.string("@name")
 	class := max(1, 1+slices.Index([]string{"JOB", "ALERT", "OPERATOR"}, strings.ToUpper(c.string("@class"))))
-	if slices.ContainsFunc(c.a.Categories, func(x *engine.Category) bool { return x.Class == class && sqltypes.EqualText(x.Name, name) }) {
+	if slices.ContainsFunc(c.a.Categories, func(x *engine.Category) bool {
+		return x.Class == class && sqltypes.EqualText(x.Name, name)
+	}) {
 		return alreadyThere("@name", name)
 	}
 	n := &engine.Category{ID: c.in.NewID(c.id), Class: class, Type: 1, Name: name}

@@ -11,9 +11,16 @@ import (
 func (c *Call) scheduleOptions(s *engine.Schedule) error {
 	c.flag("@enabled", &s.Enabled)
 	for name, to := range map[string]*int{
-		"@freq_type": &s.FreqType, "@freq_interval": &s.Interval, "@freq_subday_type": &s.SubdayType, "@freq_subday_interval": &s.Subday,
-		"@freq_relative_interval": &s.Relative, "@freq_recurrence_factor": &s.Recurrence, "@active_start_date": &s.StartDate, "@active_end_date": &s.EndDate,
-		"@active_start_time": &s.StartTime, "@active_end_time": &s.EndTime,
+		"@freq_type":              &s.FreqType,
+		"@freq_interval":          &s.Interval,
+		"@freq_subday_type":       &s.SubdayType,
+		"@freq_subday_interval":   &s.Subday,
+		"@freq_relative_interval": &s.Relative,
+		"@freq_recurrence_factor": &s.Recurrence,
+		"@active_start_date":      &s.StartDate,
+		"@active_end_date":        &s.EndDate,
+		"@active_start_time":      &s.StartTime,
+		"@active_end_time":        &s.EndTime,
 	} {
 		c.num(name, to)
 	}
@@ -28,7 +35,8 @@ func (c *Call) scheduleOptions(s *engine.Schedule) error {
 		}
 	case engine.FreqWeekly:
 		if s.Interval < 1 || s.Interval > 127 {
-			return invalidSchedule("@freq_interval must be a valid day of the week bitmask [Sunday = 1 .. Saturday = 64] for a weekly job.")
+			return invalidSchedule("@freq_interval must be a valid day of the week bitmask [Sunday = 1 .. " +
+				"Saturday = 64] for a weekly job.")
 		}
 	case engine.FreqMonthly:
 		if s.Interval < 1 || s.Interval > 31 {
@@ -36,12 +44,17 @@ func (c *Call) scheduleOptions(s *engine.Schedule) error {
 		}
 	case engine.FreqMonthlyRelative:
 		if s.Interval < 1 || s.Interval > 10 {
-			return invalidSchedule("@freq_interval must be between 1 and 10 (1 = Sunday .. 7 = Saturday, 8 = Day, 9 = Weekday, 10 = Weekend-day) for a monthly-relative job.")
+			return invalidSchedule("@freq_interval must be between 1 and 10 (1 = Sunday .. 7 = Saturday, 8 = Day, " +
+				"9 = Weekday, 10 = Weekend-day) for a monthly-relative job.")
 		}
 	default:
-		return errs.New(14266, 16, 1, "The specified '@freq_type' is invalid (valid values are: 0x1, 0x4, 0x8, 0x10, 0x20, 0x40, 0x80).")
+		return errs.New(14266, 16, 1,
+			"The specified '@freq_type' is invalid (valid values are: 0x1, 0x4, 0x8, 0x10, 0x20, 0x40, 0x80).")
 	}
-	if (s.FreqType == engine.FreqWeekly || s.FreqType == engine.FreqMonthly || s.FreqType == engine.FreqMonthlyRelative) && s.Recurrence < 1 {
+	if (s.FreqType == engine.FreqWeekly ||
+		s.FreqType == engine.FreqMonthly ||
+		s.FreqType == engine.FreqMonthlyRelative) &&
+		s.Recurrence < 1 {
 		return invalidSchedule("@freq_recurrence_factor must be at least 1.")
 	}
 	return c.owner(&s.Owner)
@@ -56,8 +69,19 @@ func (c *Call) newSchedule(name string) (*engine.Schedule, error) {
 	in := c.in
 	now := in.WallTime()
 	year, month, day := in.LocalTime(now).Date()
-	s := &engine.Schedule{UID: in.NewGUID(), Name: name, Owner: in.LoginSID(c.id), Enabled: true, FreqType: engine.FreqOnce,
-		StartDate: year*10000 + int(month)*100 + day, EndDate: 99991231, EndTime: 235959, Created: now, Modified: now, Version: 1}
+	s := &engine.Schedule{
+		UID:       in.NewGUID(),
+		Name:      name,
+		Owner:     in.LoginSID(c.id),
+		Enabled:   true,
+		FreqType:  engine.FreqOnce,
+		StartDate: year*10000 + int(month)*100 + day,
+		EndDate:   99991231,
+		EndTime:   235959,
+		Created:   now,
+		Modified:  now,
+		Version:   1,
+	}
 	if err := c.scheduleOptions(s); err != nil {
 		return nil, err
 	}
@@ -106,7 +130,9 @@ func (c *Call) schedule(byName string) (*engine.Schedule, error) {
 			continue
 		}
 		if found != nil {
-			return nil, errs.New(14371, 16, 1, "There are two or more schedules named \"%s\". Specify @schedule_id instead of %s to uniquely identify the schedule.", name, byName)
+			return nil, errs.New(14371, 16, 1,
+				"There are two or more schedules named \"%s\". Specify @schedule_id instead of %s to uniquely "+
+					"identify the schedule.", name, byName)
 		}
 		found = s
 	}
@@ -142,7 +168,9 @@ func (c *Call) deleteSchedule() error {
 	if !force && c.a.Users(s.ID) > 0 {
 		return errs.New(14372, 16, 1, "The schedule was not deleted because it is being used by one or more jobs.")
 	}
-	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.DropSchedules(func(o *engine.Schedule) bool { return o.ID == s.ID }) })
+	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
+		a.DropSchedules(func(o *engine.Schedule) bool { return o.ID == s.ID })
+	})
 	return c.err
 }
 
@@ -171,7 +199,8 @@ func (c *Call) detachSchedule() error {
 		return err
 	}
 	if !slices.Contains(j.Schedules, s.ID) {
-		return errs.New(14374, 16, 1, "The specified schedule name \"%s\" is not associated with the job \"%s\".", s.Name, j.Name)
+		return errs.New(14374, 16, 1, "The specified schedule name \"%s\" is not associated with the job \"%s\".",
+			s.Name, j.Name)
 	}
 	j.Schedules = slices.DeleteFunc(j.Schedules, func(id int) bool { return id == s.ID })
 	if err := c.put(j); err != nil {

@@ -17,8 +17,13 @@ func (c *Call) stepOptions(s *engine.JobStep) {
 	c.text("@database_user_name", &s.DatabaseUser)
 	c.text("@output_file_name", &s.Output)
 	for name, to := range map[string]*int{
-		"@on_success_action": &s.OnSuccess, "@on_success_step_id": &s.OnSuccessStep, "@on_fail_action": &s.OnFail, "@on_fail_step_id": &s.OnFailStep,
-		"@retry_attempts": &s.RetryAttempts, "@retry_interval": &s.RetryInterval, "@flags": &s.Flags,
+		"@on_success_action":  &s.OnSuccess,
+		"@on_success_step_id": &s.OnSuccessStep,
+		"@on_fail_action":     &s.OnFail,
+		"@on_fail_step_id":    &s.OnFailStep,
+		"@retry_attempts":     &s.RetryAttempts,
+		"@retry_interval":     &s.RetryInterval,
+		"@flags":              &s.Flags,
 	} {
 		c.num(name, to)
 	}
@@ -106,7 +111,9 @@ func (c *Call) runsAs(s engine.JobStep) error {
 	if err := c.in.CheckAccess(c.now, c.id, db, false); engine.Failed(err) {
 		return err
 	}
-	if !slices.ContainsFunc(c.in.DatabasePrincipals(c.now, c.id, db), func(p engine.PrincipalRow) bool { return sqltypes.EqualText(p.Name, s.DatabaseUser) }) {
+	if !slices.ContainsFunc(c.in.DatabasePrincipals(c.now, c.id, db), func(p engine.PrincipalRow) bool {
+		return sqltypes.EqualText(p.Name, s.DatabaseUser)
+	}) {
 		return noSuch("@database_user_name", s.DatabaseUser)
 	}
 	return nil
@@ -114,7 +121,8 @@ func (c *Call) runsAs(s engine.JobStep) error {
 
 // givenAway: the steps of a job that gets an owner who is no member of sysadmin run as that owner.
 func (c *Call) givenAway(j *engine.Job) {
-	if is, _ := c.in.IsServerRoleMember(c.id, "sysadmin", c.string("@owner_login_name")); is || !c.has("@owner_login_name") {
+	if is, _ := c.in.IsServerRoleMember(c.id, "sysadmin", c.string("@owner_login_name")); is ||
+		!c.has("@owner_login_name") {
 		return
 	}
 	for i := range j.Steps {

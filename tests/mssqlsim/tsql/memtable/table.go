@@ -75,9 +75,13 @@ func (m *Table) conflict(r engine.Row, self engine.RowID) error {
 				}
 			}
 			if k.Primary {
-				return errs.New(2627, 14, 1, "Violation of PRIMARY KEY constraint '%s'. Cannot insert duplicate key in object 'dbo.%s'. The duplicate key value is (%s).", k.Name, m.def.Name, text)
+				return errs.New(2627, 14, 1,
+					"Violation of PRIMARY KEY constraint '%s'. Cannot insert duplicate key in object 'dbo.%s'. "+
+						"The duplicate key value is (%s).", k.Name, m.def.Name, text)
 			}
-			return errs.New(2601, 14, 1, "Cannot insert duplicate key row in object 'dbo.%s' with unique index '%s'. The duplicate key value is (%s).", m.def.Name, k.Name, text)
+			return errs.New(2601, 14, 1,
+				"Cannot insert duplicate key row in object 'dbo.%s' with unique index '%s'. "+
+					"The duplicate key value is (%s).", m.def.Name, k.Name, text)
 		}
 	}
 	return nil

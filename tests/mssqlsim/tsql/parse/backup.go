@@ -126,7 +126,9 @@ func (p *parser) backupStatement() Stmt {
 			s.Spec.ContinueAfterError = t.kw == "CONTINUE_AFTER_ERROR"
 		case "NO_TRUNCATE", "NORECOVERY":
 			if s.Spec.Kind != engine.BackupLog {
-				p.failAt(t, 3032, 16, 2, "One or more of the options (%s) are not supported for this statement. Review the documentation for supported options.", t.text)
+				p.failAt(t, 3032, 16, 2,
+					"One or more of the options (%s) are not supported for this statement. "+
+						"Review the documentation for supported options.", t.text)
 			}
 			s.Spec.NoTruncate = s.Spec.NoTruncate || t.kw == "NO_TRUNCATE"
 			s.Spec.NoRecovery = s.Spec.NoRecovery || t.kw == "NORECOVERY"
@@ -139,7 +141,8 @@ func (p *parser) backupStatement() Stmt {
 		case "STATS":
 			s.Stats = p.stats()
 		case "SKIP", "NOSKIP", "REWIND", "NOREWIND", "UNLOAD", "NOUNLOAD", "MEDIANAME", "MEDIADESCRIPTION",
-			"MAXTRANSFERSIZE", "BUFFERCOUNT", "BLOCKSIZE", "EXPIREDATE", "RETAINDAYS", "BACKUP_OPTIONS", "RESTART", "CREDENTIAL":
+			"MAXTRANSFERSIZE", "BUFFERCOUNT", "BLOCKSIZE", "EXPIREDATE", "RETAINDAYS", "BACKUP_OPTIONS", "RESTART",
+			"CREDENTIAL":
 			p.optionValue()
 		default:
 			p.failAt(t, 155, 15, 1, "'%s' is not a recognized BACKUP option.", t.text)

@@ -16,7 +16,8 @@ func (p *parser) condition() Expr {
 		if t.kind == tokEOF {
 			t = p.toks[max(p.i-1, 0)]
 		}
-		p.failAt(t, 4145, 15, 1, "An expression of non-boolean type specified in a context where a condition is expected, near '%s'.", t.val)
+		p.failAt(t, 4145, 15, 1,
+			"An expression of non-boolean type specified in a context where a condition is expected, near '%s'.", t.val)
 	}
 	return e
 }
@@ -39,7 +40,8 @@ func (p *parser) needValue(e Expr) {
 func (p *parser) needCondition(e Expr) {
 	if !isCondition(e) {
 		t := p.peek()
-		p.failAt(t, 4145, 15, 1, "An expression of non-boolean type specified in a context where a condition is expected, near '%s'.", t.val)
+		p.failAt(t, 4145, 15, 1,
+			"An expression of non-boolean type specified in a context where a condition is expected, near '%s'.", t.val)
 	}
 }
 

@@ -173,8 +173,10 @@ func (p *parser) isHintList() bool {
 
 func tableHint(kw string) bool {
 	switch kw {
-	case "NOLOCK", "READUNCOMMITTED", "READCOMMITTED", "REPEATABLEREAD", "SERIALIZABLE", "HOLDLOCK", "ROWLOCK", "PAGLOCK",
-		"TABLOCK", "TABLOCKX", "UPDLOCK", "XLOCK", "READPAST", "NOWAIT", "SNAPSHOT", "NOEXPAND", "FORCESEEK", "FORCESCAN",
+	case "NOLOCK", "READUNCOMMITTED", "READCOMMITTED", "REPEATABLEREAD", "SERIALIZABLE", "HOLDLOCK", "ROWLOCK",
+		"PAGLOCK",
+		"TABLOCK", "TABLOCKX", "UPDLOCK", "XLOCK", "READPAST", "NOWAIT", "SNAPSHOT", "NOEXPAND", "FORCESEEK",
+		"FORCESCAN",
 		"READCOMMITTEDLOCK", "KEEPIDENTITY", "KEEPDEFAULTS", "IGNORE_CONSTRAINTS", "IGNORE_TRIGGERS":
 		return true
 	}
@@ -203,7 +205,10 @@ func (p *parser) hints() {
 				p.skipParens()
 			}
 		default:
-			p.failAt(t, 321, 15, 1, "\"%s\" is not a recognized table hints option. If it is intended as a parameter to a table-valued function or to the CHANGETABLE function, ensure that your database compatibility mode is set to 90.", t.val)
+			p.failAt(t, 321, 15, 1,
+				"\"%s\" is not a recognized table hints option. If it is intended as a parameter to a table-valued "+
+					"function or to the CHANGETABLE function, ensure that your database compatibility "+
+					"mode is set to 90.", t.val)
 		}
 		if !p.accept(",") {
 			break

@@ -99,7 +99,8 @@ func lex(src string) ([]token, *errs.Error) {
 		case c == '\'':
 			val, n, nl, ok := quoted(src[i:], '\'')
 			if !ok {
-				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.", val)
+				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
+					val)
 			}
 			t.kind, t.val = tokString, continued(val)
 			i += n
@@ -107,7 +108,8 @@ func lex(src string) ([]token, *errs.Error) {
 		case (c == 'N' || c == 'n') && i+1 < len(src) && src[i+1] == '\'':
 			val, n, nl, ok := quoted(src[i+1:], '\'')
 			if !ok {
-				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.", val)
+				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
+					val)
 			}
 			t.kind, t.val = tokNString, continued(val)
 			i += n + 1
@@ -119,13 +121,19 @@ func lex(src string) ([]token, *errs.Error) {
 			}
 			val, n, nl, ok := quoted(src[i:], closing)
 			if !ok {
-				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.", val)
+				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
+					val)
 			}
 			if val == "" {
-				return nil, errs.Syntax(1038, 15, 4, line, "An object or column name is missing or empty. For SELECT INTO statements, verify each column has a name. For other statements, look for empty alias names. Aliases defined as \"\" or [] are not allowed. Change the alias to a valid name.")
+				return nil, errs.Syntax(1038, 15, 4, line,
+					"An object or column name is missing or empty. For SELECT INTO statements, "+
+						"verify each column has a name. For other statements, look for empty alias names. "+
+						"Aliases defined as \"\" or [] are not allowed. Change the alias to a valid name.")
 			}
 			if sqltypes.TextLen(val) > 128 {
-				return nil, errs.Syntax(103, 15, 4, line, "The identifier that starts with '%s' is too long. Maximum length is 128.", sqltypes.CutText(val, 128))
+				return nil, errs.Syntax(103, 15, 4, line,
+					"The identifier that starts with '%s' is too long. Maximum length is 128.",
+					sqltypes.CutText(val, 128))
 			}
 			t.kind = tokQuoted
 			t.val = val
@@ -163,7 +171,9 @@ func lex(src string) ([]token, *errs.Error) {
 			t.val = t.text
 			t.kw = strings.ToUpper(t.text)
 			if len(t.text) > 128 && sqltypes.TextLen(t.text) > 128 {
-				return nil, errs.Syntax(103, 15, 4, t.line, "The identifier that starts with '%s' is too long. Maximum length is 128.", sqltypes.CutText(t.text, 128))
+				return nil, errs.Syntax(103, 15, 4, t.line,
+					"The identifier that starts with '%s' is too long. Maximum length is 128.",
+					sqltypes.CutText(t.text, 128))
 			}
 		case tokVar, tokNumber, tokBinary:
 			t.val = t.text
@@ -233,7 +243,13 @@ func identEnd(s string, i int) int {
 	for i < len(s) {
 		c := s[i]
 		if c < utf8.RuneSelf {
-			if (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '#' || c == '$' || c == '@' {
+			if (c >= 'a' && c <= 'z') ||
+				(c >= 'A' && c <= 'Z') ||
+				(c >= '0' && c <= '9') ||
+				c == '_' ||
+				c == '#' ||
+				c == '$' ||
+				c == '@' {
 				i++
 				continue
 			}

@@ -179,7 +179,9 @@ func (p *parser) failNear(t token) {
 func (p *parser) enter() {
 	p.depth++
 	if p.depth > MaxNesting {
-		p.failAt(p.peek(), 191, 15, 1, "Some part of your SQL statement is nested too deeply. Rewrite the query or break it up into smaller queries.")
+		p.failAt(p.peek(), 191, 15, 1,
+			"Some part of your SQL statement is nested too deeply. "+
+				"Rewrite the query or break it up into smaller queries.")
 	}
 }
 
@@ -267,7 +269,8 @@ func (p *parser) onOff() bool { return p.expectOneOf("ON", "OFF") == "ON" }
 // typeName reads a data type; defLen as in sqltypes.NewType.
 func (p *parser) typeName(defLen int) sqltypes.Type {
 	t := p.peek()
-	if (t.kind != tokIdent && t.kind != tokQuoted) || (t.kind == tokIdent && Reserved(t.kw) && t.kw != "NATIONAL" && t.kw != "DOUBLE") {
+	if (t.kind != tokIdent && t.kind != tokQuoted) ||
+		(t.kind == tokIdent && Reserved(t.kw) && t.kw != "NATIONAL" && t.kw != "DOUBLE") {
 		p.failHere()
 	}
 	p.i++

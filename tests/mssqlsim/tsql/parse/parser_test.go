@@ -10,13 +10,17 @@ func TestParserAcceptsTheSubset(t *testing.T) {
 		"SELECT 1",
 		"select 1;",
 		"SELECT @@SERVERNAME, role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1",
-		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'\nALTER AVAILABILITY GROUP [AG1] FAILOVER",
+		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'\n" +
+			"ALTER AVAILABILITY GROUP [AG1] FAILOVER",
 		"IF EXISTS (SELECT * FROM sys.availability_groups WHERE name = 'ag') DROP AVAILABILITY GROUP [ag]",
-		"IF NOT EXISTS (SELECT 1 FROM sys.availability_groups) BEGIN ALTER AVAILABILITY GROUP [a] JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP [a] GRANT CREATE ANY DATABASE; END",
-		"DECLARE @n int = 3, @t TABLE (a int PRIMARY KEY, b nvarchar(10) NULL DEFAULT 'x'); INSERT @t (a) VALUES (1), (2); SELECT * FROM @t AS t",
+		"IF NOT EXISTS (SELECT 1 FROM sys.availability_groups) BEGIN ALTER AVAILABILITY GROUP [a] JOIN WITH " +
+			"(CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP [a] GRANT CREATE ANY DATABASE; END",
+		"DECLARE @n int = 3, @t TABLE (a int PRIMARY KEY, b nvarchar(10) NULL DEFAULT 'x'); " +
+			"INSERT @t (a) VALUES (1), (2); SELECT * FROM @t AS t",
 		"BEGIN TRY SELECT 1/0 END TRY BEGIN CATCH PRINT ERROR_MESSAGE(); THROW; END CATCH",
 		"WITH c (x) AS (SELECT 1 UNION ALL SELECT 2) SELECT TOP (1) x FROM c ORDER BY x DESC",
-		"SELECT a.*, (SELECT MAX(b) FROM u) m FROM t a LEFT JOIN (SELECT 1 AS q) d ON d.q = a.x WHERE a.x IN (1,2) AND a.y NOT LIKE '%a' ESCAPE '\\' OR NOT a.z IS NULL",
+		"SELECT a.*, (SELECT MAX(b) FROM u) m FROM t a LEFT JOIN (SELECT 1 AS q) d ON d.q = a.x WHERE a.x IN (1,2) " +
+			"AND a.y NOT LIKE '%a' ESCAPE '\\' OR NOT a.z IS NULL",
 		"SELECT x FROM (VALUES (1),(2)) v(x) ORDER BY x OFFSET 1 ROWS FETCH NEXT 1 ROWS ONLY",
 		"SELECT ROW_NUMBER() OVER (PARTITION BY a ORDER BY b DESC) FROM t WITH (NOLOCK)",
 		"SELECT STRING_AGG(name, ',') WITHIN GROUP (ORDER BY name) FROM sys.databases",
@@ -31,16 +35,22 @@ func TestParserAcceptsTheSubset(t *testing.T) {
 		"ALTER AVAILABILITY GROUP ag ADD LISTENER N'l' (WITH IP ((N'10.0.0.1', N'255.0.0.0')), PORT = 1433)",
 		"ALTER DATABASE [d] SET HADR AVAILABILITY GROUP = [ag]",
 		"ALTER DATABASE d SET RECOVERY FULL WITH NO_WAIT",
-		"CREATE ENDPOINT [e] STATE = STARTED AS TCP (LISTENER_PORT = 5022, LISTENER_IP = (0.0.0.0)) FOR DATA_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE c, ENCRYPTION = REQUIRED ALGORITHM AES)",
+		"CREATE ENDPOINT [e] STATE = STARTED AS TCP (LISTENER_PORT = 5022, LISTENER_IP = (0.0.0.0)) FOR " +
+			"DATA_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE c, ENCRYPTION = REQUIRED ALGORITHM AES)",
 		"ALTER ENDPOINT e FOR DATABASE_MIRRORING (AUTHENTICATION = CERTIFICATE c2)",
 		"ALTER ENDPOINT e STATE = STOPPED",
-		"CREATE CERTIFICATE c AUTHORIZATION u FROM BINARY = 0x3082 WITH PRIVATE KEY (BINARY = 0x00, DECRYPTION BY PASSWORD = 'x')",
-		"BACKUP CERTIFICATE c TO FILE = '/tmp/c.cer' WITH PRIVATE KEY (FILE = '/tmp/c.pvk', ENCRYPTION BY PASSWORD = 'x')",
+		"CREATE CERTIFICATE c AUTHORIZATION u FROM BINARY = 0x3082 WITH PRIVATE KEY (BINARY = 0x00, " +
+			"DECRYPTION BY PASSWORD = 'x')",
+		"BACKUP CERTIFICATE c TO FILE = '/tmp/c.cer' WITH PRIVATE KEY (FILE = '/tmp/c.pvk', " +
+			"ENCRYPTION BY PASSWORD = 'x')",
 		"GRANT ALTER, CONTROL, VIEW DEFINITION ON AVAILABILITY GROUP::[ag] TO [l]",
 		"ALTER AUTHORIZATION ON AVAILABILITY GROUP::[ag] TO [l]",
-		"GRANT CONNECT ON ENDPOINT::e TO l WITH GRANT OPTION; REVOKE VIEW SERVER STATE FROM l CASCADE; DENY SELECT ON dbo.t TO public",
-		"CREATE LOGIN [l] WITH PASSWORD = N'x', SID = 0x01, CHECK_POLICY = OFF; ALTER SERVER ROLE sysadmin ADD MEMBER l",
-		"BACKUP DATABASE [d] TO DISK = 'NUL' WITH COPY_ONLY, COMPRESSION, STATS = 5; BACKUP LOG d TO URL = 's3://h/b/x'",
+		"GRANT CONNECT ON ENDPOINT::e TO l WITH GRANT OPTION; REVOKE VIEW SERVER STATE FROM l CASCADE; " +
+			"DENY SELECT ON dbo.t TO public",
+		"CREATE LOGIN [l] WITH PASSWORD = N'x', SID = 0x01, CHECK_POLICY = OFF; " +
+			"ALTER SERVER ROLE sysadmin ADD MEMBER l",
+		"BACKUP DATABASE [d] TO DISK = 'NUL' WITH COPY_ONLY, COMPRESSION, STATS = 5; " +
+			"BACKUP LOG d TO URL = 's3://h/b/x'",
 		"RESTORE DATABASE d FROM DISK = '/x' WITH REPLACE, MOVE 'a' TO 'b', NORECOVERY",
 		"SHUTDOWN WITH NOWAIT", "KILL 51", "CHECKPOINT", "DBCC TRACEON (1234, -1)",
 		"sp_who2", "sp_configure 'show advanced options', 1; RECONFIGURE WITH OVERRIDE",
@@ -48,7 +58,8 @@ func TestParserAcceptsTheSubset(t *testing.T) {
 		"CREATE PROCEDURE p @a int = 1, @b int OUTPUT AS BEGIN SET NOCOUNT ON; SELECT @a; RETURN 3 END",
 		"SELECT CASE WHEN 1 = 1 THEN 'a' ELSE 'b' END AS x, IIF(1 > 2, 1, 2)",
 		"SELECT * INTO #t FROM sys.databases; DROP TABLE IF EXISTS #t",
-		"UPDATE t SET a += 1, @v = b OUTPUT inserted.a FROM t JOIN u ON t.x = u.x WHERE t.a = 3; DELETE FROM t WHERE a = 1",
+		"UPDATE t SET a += 1, @v = b OUTPUT inserted.a FROM t JOIN u ON t.x = u.x WHERE t.a = 3; " +
+			"DELETE FROM t WHERE a = 1",
 		"WAITFOR DELAY '00:00:05'", "RAISERROR('x %d', 16, 1, 5) WITH NOWAIT",
 		"SET NOCOUNT, XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT -1",
 		"SELECT 1 AS 'quoted', x = 2, \"a b\" = 3", "IF 1 = 1 SELECT 1; ELSE SELECT 2",
@@ -72,13 +83,35 @@ func TestSyntaxErrorsHaveTheProductsNumberAndNearText(t *testing.T) {
 		{src: "SELECT 1 1", text: "Incorrect syntax near '1'.", number: 102, line: 1},
 		{src: "SELECT 'abc", text: "Unclosed quotation mark after the character string 'abc'.", number: 105, line: 1},
 		{src: "SELECT 1 /* x", text: "Missing end comment mark '*/'.", number: 113, line: 1},
-		{src: "IF 1 SELECT 1", text: "An expression of non-boolean type specified in a context where a condition is expected, near 'SELECT'.", number: 4145, line: 1},
+		{
+			src: "IF 1 SELECT 1",
+			text: "An expression of non-boolean type specified in a context where a condition is expected, " +
+				"near 'SELECT'.",
+			number: 4145,
+			line:   1,
+		},
 		{src: "MERGE t USING u ON 1 = 1", text: "Incorrect syntax near the keyword 'MERGE'.", number: 156, line: 1},
 		{src: "SELECT 1; frobnicate now", text: "Incorrect syntax near 'frobnicate'.", number: 102, line: 1},
-		{src: "CREATE AVAILABILITY GROUP a WITH (FOO = 1) FOR REPLICA ON 'a' WITH (ENDPOINT_URL = 'x')", text: "Incorrect syntax near 'FOO'.", number: 102, line: 1},
-		{src: "ALTER AVAILABILITY GROUP a MODIFY REPLICA ON 's' WITH (SEEDING_MODE = AUTOMATIC, SESSION_TIMEOUT = 10)", text: "Incorrect syntax near ','.", number: 102, line: 1},
+		{
+			src:    "CREATE AVAILABILITY GROUP a WITH (FOO = 1) FOR REPLICA ON 'a' WITH (ENDPOINT_URL = 'x')",
+			text:   "Incorrect syntax near 'FOO'.",
+			number: 102,
+			line:   1,
+		},
+		{
+			src: "ALTER AVAILABILITY GROUP a MODIFY REPLICA ON 's' WITH (SEEDING_MODE = AUTOMATIC, " +
+				"SESSION_TIMEOUT = 10)",
+			text:   "Incorrect syntax near ','.",
+			number: 102,
+			line:   1,
+		},
 		{src: "SET FOO ON", text: "'FOO' is not a recognized SET option.", number: 195, line: 1},
-		{src: "DECLARE @x money2", text: "Column, parameter, or variable #1: Cannot find data type money2.", number: 2715, line: 1},
+		{
+			src:    "DECLARE @x money2",
+			text:   "Column, parameter, or variable #1: Cannot find data type money2.",
+			number: 2715,
+			line:   1,
+		},
 		{src: "BEGIN END", text: "Incorrect syntax near the keyword 'END'.", number: 156, line: 1},
 		{src: "SELECT [a", text: "Unclosed quotation mark after the character string 'a'.", number: 105, line: 1},
 	} {

@@ -191,7 +191,12 @@ func (p *parser) selectItem() SelectItem {
 		}
 	}
 	// alias = expression
-	if ((t.kind == tokIdent && !Reserved(t.kw)) || t.kind == tokQuoted || t.kind == tokString || t.kind == tokNString) && p.peekAt(1).kw == "=" && p.peekAt(1).kind == tokOp {
+	if ((t.kind == tokIdent && !Reserved(t.kw)) ||
+		t.kind == tokQuoted ||
+		t.kind == tokString ||
+		t.kind == tokNString) &&
+		p.peekAt(1).kw == "=" &&
+		p.peekAt(1).kind == tokOp {
 		p.i += 2
 		return SelectItem{X: p.value(), Alias: t.val}
 	}
@@ -225,7 +230,8 @@ func (p *parser) valuesBody() *ValuesBody {
 		}
 		p.expect(")")
 		if len(v.Rows) > 0 && len(v.Rows[0]) != len(row) {
-			p.failAt(p.toks[p.i-1], 10709, 15, 1, "The number of columns for each row in a table value constructor must be the same.")
+			p.failAt(p.toks[p.i-1], 10709, 15, 1,
+				"The number of columns for each row in a table value constructor must be the same.")
 		}
 		v.Rows = append(v.Rows, row)
 		if !p.accept(",") {

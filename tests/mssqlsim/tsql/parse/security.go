@@ -242,7 +242,8 @@ func (p *parser) grantStatement() Stmt {
 
 func (p *parser) securable(g *engine.GrantSpec) {
 	for _, c := range [...]engine.SecurableClass{
-		engine.ClassGroup, engine.ClassServerRole, engine.ClassServer, engine.ClassDatabase, engine.ClassEndpoint, engine.ClassLogin,
+		engine.ClassGroup, engine.ClassServerRole, engine.ClassServer, engine.ClassDatabase, engine.ClassEndpoint,
+		engine.ClassLogin,
 		engine.ClassCertificate, engine.ClassObject, engine.ClassSchema,
 	} {
 		words := append(strings.Fields(string(c)), "::")

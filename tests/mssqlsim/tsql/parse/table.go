@@ -231,7 +231,8 @@ func (p *parser) alterTable() Stmt {
 	case p.accept("ADD"):
 		s.Verb = "ADD"
 		for {
-			if p.is("CONSTRAINT", "PRIMARY", "UNIQUE", "CHECK", "FOREIGN") && !(p.is("CONSTRAINT") && p.peekAt(2).kw == "DEFAULT") {
+			if p.is("CONSTRAINT", "PRIMARY", "UNIQUE", "CHECK", "FOREIGN") &&
+				!(p.is("CONSTRAINT") && p.peekAt(2).kw == "DEFAULT") {
 				s.Constraints = append(s.Constraints, p.tableConstraint())
 			} else if p.is("CONSTRAINT", "DEFAULT") {
 				c := ColumnDef{Line: p.peek().line}

@@ -24,7 +24,9 @@ func (p *parser) declareStatement() Stmt {
 		}
 		s.Vars = append(s.Vars, d)
 		if p.declared[d.Name] {
-			p.failAt(t, 134, 15, 2, "The variable name '%s' has already been declared. Variable names must be unique within a query batch or stored procedure.", t.val)
+			p.failAt(t, 134, 15, 2,
+				"The variable name '%s' has already been declared. Variable names must be unique within a query "+
+					"batch or stored procedure.", t.val)
 		}
 		p.declare(d.Name)
 		if !p.accept(",") {
@@ -78,7 +80,8 @@ func (p *parser) setStatement() Stmt {
 		}
 		p.i++
 		switch t.kw {
-		case "NOCOUNT", "XACT_ABORT", "ANSI_NULLS", "ANSI_WARNINGS", "ANSI_PADDING", "ANSI_NULL_DFLT_ON", "ANSI_NULL_DFLT_OFF",
+		case "NOCOUNT", "XACT_ABORT", "ANSI_NULLS", "ANSI_WARNINGS", "ANSI_PADDING", "ANSI_NULL_DFLT_ON",
+			"ANSI_NULL_DFLT_OFF",
 			"QUOTED_IDENTIFIER", "ARITHABORT", "ARITHIGNORE", "CONCAT_NULL_YIELDS_NULL", "NUMERIC_ROUNDABORT",
 			"IMPLICIT_TRANSACTIONS", "CURSOR_CLOSE_ON_COMMIT", "ANSI_DEFAULTS", "NOEXEC", "FMTONLY", "PARSEONLY",
 			"SHOWPLAN_ALL", "SHOWPLAN_TEXT", "SHOWPLAN_XML", "REMOTE_PROC_TRANSACTIONS", "FORCEPLAN":
@@ -91,7 +94,8 @@ func (p *parser) setStatement() Stmt {
 				s.Value = "ON"
 			}
 			return s
-		case "LOCK_TIMEOUT", "DEADLOCK_PRIORITY", "DATEFORMAT", "LANGUAGE", "ROWCOUNT", "TEXTSIZE", "DATEFIRST", "CONTEXT_INFO", "QUERY_GOVERNOR_COST_LIMIT":
+		case "LOCK_TIMEOUT", "DEADLOCK_PRIORITY", "DATEFORMAT", "LANGUAGE", "ROWCOUNT", "TEXTSIZE", "DATEFIRST",
+			"CONTEXT_INFO", "QUERY_GOVERNOR_COST_LIMIT":
 			start := p.i
 			p.accept("-")
 			if v := p.peek(); v.kind == tokEOF || v.kind == tokOp {

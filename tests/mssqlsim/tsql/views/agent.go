@@ -91,7 +91,8 @@ func agentViews() []viewMaker {
 			integer("notify_level_email", func(r *job) int { return r.NotifyEmail }),
 			fixed[job]("notify_level_netsend", sqltypes.NewInt(0)), fixed[job]("notify_level_page", sqltypes.NewInt(0)),
 			integer("notify_email_operator_id", func(r *job) int { return r.EmailOperator }),
-			fixed[job]("notify_netsend_operator_id", sqltypes.NewInt(0)), fixed[job]("notify_page_operator_id", sqltypes.NewInt(0)),
+			fixed[job]("notify_netsend_operator_id", sqltypes.NewInt(0)),
+			fixed[job]("notify_page_operator_id", sqltypes.NewInt(0)),
 			integer("delete_level", func(r *job) int { return r.DeleteLevel }),
 			datetime("date_created", func(r *job) time.Time { return r.Created }),
 			datetime("date_modified", func(r *job) time.Time { return r.Modified }),
@@ -235,7 +236,9 @@ func agentViews() []viewMaker {
 			integer("run_date", func(r *hist) int { return dateNumber(r.start) }),
 			integer("run_time", func(r *hist) int { return timeNumber(r.start) }),
 			integer("run_duration", func(r *hist) int { return timeNumber(time.Time{}.Add(r.Duration)) }),
-			fixed[hist]("operator_id_emailed", sqltypes.NewInt(0)), fixed[hist]("operator_id_netsent", sqltypes.NewInt(0)), fixed[hist]("operator_id_paged", sqltypes.NewInt(0)),
+			fixed[hist]("operator_id_emailed", sqltypes.NewInt(0)),
+			fixed[hist]("operator_id_netsent", sqltypes.NewInt(0)),
+			fixed[hist]("operator_id_paged", sqltypes.NewInt(0)),
 			integer("retries_attempted", func(r *hist) int { return r.Retries }),
 			col[hist]{name: "server", typ: sqltypes.TNVarChar(128), get: func(r *hist) value { return text(r.server) }},
 		)),
@@ -254,7 +257,9 @@ func agentViews() []viewMaker {
 			guid("job_id", func(r *act) engine.GUID { return r.Job }),
 			optTime("run_requested_date", func(r *act) engine.Opt[time.Time] { return known(r.Requested) }),
 			optTime("start_execution_date", func(r *act) engine.Opt[time.Time] { return known(r.Start) }),
-			optInt("last_executed_step_id", func(r *act) engine.Opt[int] { return engine.Opt[int]{V: r.LastStep, OK: r.LastStep > 0} }),
+			optInt("last_executed_step_id", func(r *act) engine.Opt[int] {
+				return engine.Opt[int]{V: r.LastStep, OK: r.LastStep > 0}
+			}),
 			optTime("stop_execution_date", func(r *act) engine.Opt[time.Time] { return known(r.End) }),
 		)),
 		inMSDB(view("dbo", "syssessions", func(rd *Reader, _ engine.DatabaseID) ([]int, error) {
@@ -275,8 +280,12 @@ func agentViews() []viewMaker {
 			}
 			return l, nil
 		},
-			integer("category_id", func(r *cat) int { return r.ID }), integer("category_class", func(r *cat) int { return r.Class }),
-			tiny("category_type", func(r *cat) uint8 { return uint8(r.Type) }), sysname("name", func(r *cat) string { return r.Name }),
+			integer("category_id", func(r *cat) int { return r.ID }), integer("category_class", func(r *cat) int {
+				return r.Class
+			}),
+			tiny("category_type", func(r *cat) uint8 { return uint8(r.Type) }), sysname("name", func(r *cat) string {
+				return r.Name
+			}),
 		)),
 		inMSDB(view("dbo", "sysoperators", func(rd *Reader, _ engine.DatabaseID) ([]oper, error) {
 			a, err := rows("sysoperators")(rd)
@@ -290,9 +299,12 @@ func agentViews() []viewMaker {
 			return l, nil
 		},
 			integer("id", func(r *oper) int { return r.ID }), sysname("name", func(r *oper) string { return r.Name }),
-			tiny("enabled", func(r *oper) uint8 { return flag(r.Enabled) }), nv("email_address", 100, func(r *oper) string { return r.Email }),
+			tiny("enabled", func(r *oper) uint8 { return flag(r.Enabled) }),
+			nv("email_address", 100, func(r *oper) string { return r.Email }),
 		)),
-		view("sys", "syslanguages", func(*Reader, engine.DatabaseID) ([]engine.Language, error) { return engine.Languages(), nil },
+		view("sys", "syslanguages", func(*Reader, engine.DatabaseID) ([]engine.Language, error) {
+			return engine.Languages(), nil
+		},
 			integer("langid", func(r *engine.Language) int { return r.ID }),
 			sysname("name", func(r *engine.Language) string { return r.Name }),
 			sysname("alias", func(r *engine.Language) string { return r.Alias }),

@@ -14,7 +14,9 @@ type backupSet = engine.BackupSetRow
 const vendorID = 4608
 
 func guidOrNull[T any](name string, f func(r *T) engine.GUID) col[T] {
-	return optGUID(name, func(r *T) engine.Opt[engine.GUID] { return engine.Opt[engine.GUID]{V: f(r), OK: !f(r).IsZero()} })
+	return optGUID(name, func(r *T) engine.Opt[engine.GUID] {
+		return engine.Opt[engine.GUID]{V: f(r), OK: !f(r).IsZero()}
+	})
 }
 
 func timeOrNull[T any](name string, f func(r *T) time.Time) col[T] {
@@ -28,10 +30,15 @@ func seconds(name string, f func(r *backupSet) time.Time) col[backupSet] {
 
 func numeric[T any](name string, precision int, f func(r *T) int64) col[T] {
 	t := sqltypes.TNumeric(precision, 0)
-	return col[T]{name: name, typ: t, null: true, get: func(r *T) value {
-		v, _ := sqltypes.Cast(sqltypes.NewBigInt(f(r)), t, 0) // every int64 fits
-		return v
-	}}
+	return col[T]{
+		name: name,
+		typ:  t,
+		null: true,
+		get: func(r *T) value {
+			v, _ := sqltypes.Cast(sqltypes.NewBigInt(f(r)), t, 0) // every int64 fits
+			return v
+		},
+	}
 }
 
 func letter[T any](name string, f func(r *T) string) col[T] {
@@ -48,8 +55,18 @@ func build(r *backupSet) int {
 }
 
 func flags(r *backupSet) (n int) {
-	for i, on := range [...]bool{0: r.HasBulkLogged, 2: r.IsReadOnly, 3: r.IsSingleUser, 4: r.HasChecksums, 5: r.IsDamaged, 6: r.BeginsLogChain,
-		7: r.HasIncompleteMetadata, 8: r.IsForceOffline, 9: true, 10: r.IsCopyOnly} {
+	for i, on := range [...]bool{
+		0:  r.HasBulkLogged,
+		2:  r.IsReadOnly,
+		3:  r.IsSingleUser,
+		4:  r.HasChecksums,
+		5:  r.IsDamaged,
+		6:  r.BeginsLogChain,
+		7:  r.HasIncompleteMetadata,
+		8:  r.IsForceOffline,
+		9:  true,
+		10: r.IsCopyOnly,
+	} {
 		if on {
 			n |= 1 << i
 		}
@@ -66,7 +83,8 @@ func setColumns() []col[backupSet] {
 		guid("backup_set_uuid", func(r *set) engine.GUID { return r.UUID }),
 		integer("media_set_id", func(r *set) int { return r.MediaID }),
 		fixed[set]("first_family_number", one), fixed[set]("first_media_number", sqltypes.NewSmallInt(1)),
-		tiny("last_family_number", func(r *set) uint8 { return uint8(len(r.Devices)) }), fixed[set]("last_media_number", sqltypes.NewSmallInt(1)),
+		tiny("last_family_number", func(r *set) uint8 { return uint8(len(r.Devices)) }),
+		fixed[set]("last_media_number", sqltypes.NewSmallInt(1)),
 		fixed[set]("catalog_family_number", one), fixed[set]("catalog_media_number", sqltypes.NewSmallInt(1)),
 		integer("position", func(r *set) int { return r.Position }),
 		nullCol[set]("expiration_date", sqltypes.TDateTime),
@@ -95,7 +113,8 @@ func setColumns() []col[backupSet] {
 		nv("server_name", 128, func(r *set) string { return r.ServerName }),
 		nv("machine_name", 128, func(r *set) string { return r.MachineName }),
 		integer("flags", flags),
-		fixed[set]("unicode_locale", sqltypes.NewInt(1033)), fixed[set]("unicode_compare_style", sqltypes.NewInt(196609)),
+		fixed[set]("unicode_locale", sqltypes.NewInt(1033)),
+		fixed[set]("unicode_compare_style", sqltypes.NewInt(196609)),
 		nv("collation_name", 128, func(r *set) string { return r.Collation }),
 		fixed[set]("is_password_protected", sqltypes.NewBit(false)),
 		nv("recovery_model", 60, func(r *set) string { return r.RecoveryModel }),
@@ -119,7 +138,9 @@ func setColumns() []col[backupSet] {
 		numeric("compressed_backup_size", 20, func(r *set) int64 { return r.CompressedBytes }),
 		nv("key_algorithm", 32, func(r *set) string { return r.KeyAlgorithm }),
 		bin("encryptor_thumbprint", 20, func(r *set) []byte { return r.Encryptor }),
-		optNV("encryptor_type", 32, func(r *set) engine.Opt[string] { return engine.Opt[string]{V: "CERTIFICATE", OK: r.Encryptor != nil} }),
+		optNV("encryptor_type", 32, func(r *set) engine.Opt[string] {
+			return engine.Opt[string]{V: "CERTIFICATE", OK: r.Encryptor != nil}
+		}),
 		timeOrNull("last_valid_restore_time", func(r *set) time.Time { return r.LastValidTime }).from(16),
 		nv("compression_algorithm", 32, func(r *set) string { return r.Compression }).from(16),
 	}
@@ -186,7 +207,9 @@ func backupViews() []viewMaker {
 			fixed[family]("physical_block_size", sqltypes.NewInt(4096)),
 			fixed[family]("mirror", sqltypes.NewTinyInt(0)),
 		)),
-		inMSDB(view("dbo", "restorehistory", func(rd *Reader, _ engine.DatabaseID) ([]restore, error) { return rd.In.History().Restores, nil },
+		inMSDB(view("dbo", "restorehistory", func(rd *Reader, _ engine.DatabaseID) ([]restore, error) {
+			return rd.In.History().Restores, nil
+		},
 			integer("restore_history_id", func(r *restore) int { return r.ID }),
 			datetime("restore_date", func(r *restore) time.Time { return r.Date }),
 			nv("destination_database_name", 128, func(r *restore) string { return r.Database }),
@@ -198,7 +221,8 @@ func backupViews() []viewMaker {
 			fixed[restore]("restart", sqltypes.NewBit(false)),
 			timeOrNull("stop_at", func(r *restore) time.Time { return r.StopAt }),
 			fixed[restore]("device_count", sqltypes.NewTinyInt(1)),
-			nullCol[restore]("stop_at_mark_name", sqltypes.TNVarChar(128)), nullCol[restore]("stop_before", sqltypes.TBit),
+			nullCol[restore]("stop_at_mark_name", sqltypes.TNVarChar(128)),
+			nullCol[restore]("stop_before", sqltypes.TBit),
 		)),
 	}
 }

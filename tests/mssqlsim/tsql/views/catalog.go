@@ -68,7 +68,14 @@ func objectViews() []viewMaker {
 			return nil, err
 		}
 		for _, v := range rd.sortedViews() {
-			l = append(l, objectRow{name: v.Name, schema: v.Schema, id: int(v.ID()), typ: "V ", typeDesc: "VIEW", shipped: true})
+			l = append(l, objectRow{
+				name:     v.Name,
+				schema:   v.Schema,
+				id:       int(v.ID()),
+				typ:      "V ",
+				typeDesc: "VIEW",
+				shipped:  true,
+			})
 		}
 		return l, nil
 	}
@@ -78,14 +85,23 @@ func objectViews() []viewMaker {
 			integer("schema_id", func(r *SchemaRow) int { return r.ID }),
 			integer("principal_id", func(r *SchemaRow) int { return r.ID }),
 		),
-		view("sys", "objects", func(rd *Reader, db engine.DatabaseID) ([]objectRow, error) { return rd.objects(db) }, objectCols()...),
+		view("sys", "objects", func(rd *Reader, db engine.DatabaseID) ([]objectRow, error) {
+			return rd.objects(db)
+		}, objectCols()...),
 		view("sys", "extended_properties", func(rd *Reader, db engine.DatabaseID) ([]property, error) {
 			return rd.In.ExtendedProperties(rd.Now, rd.ID, db)
 		},
-			fixed[property]("class", sqltypes.NewTinyInt(0)), desc("class_desc", func(*property) string { return "DATABASE" }),
+			fixed[property]("class", sqltypes.NewTinyInt(0)), desc("class_desc", func(*property) string {
+				return "DATABASE"
+			}),
 			fixed[property]("major_id", sqltypes.NewInt(0)), fixed[property]("minor_id", sqltypes.NewInt(0)),
 			sysname("name", func(r *property) string { return (*r).Name }),
-			col[property]{name: "value", typ: sqltypes.TVariant, null: true, get: func(r *property) value { return (*r).Value.AsVariant() }},
+			col[property]{
+				name: "value",
+				typ:  sqltypes.TVariant,
+				null: true,
+				get:  func(r *property) value { return (*r).Value.AsVariant() },
+			},
 		),
 		view("sys", "all_objects", all, objectCols()...),
 		view("sys", "tables", byType("U"), append(objectCols(),
@@ -130,7 +146,9 @@ func objectViews() []viewMaker {
 			fixed[objectRow]("uses_ansi_nulls", sqltypes.NewBit(true)),
 			fixed[objectRow]("uses_quoted_identifier", sqltypes.NewBit(true)),
 		),
-		view("sys", "columns", func(rd *Reader, db engine.DatabaseID) ([]columnRow, error) { return rd.columns(db) }, columnCols()...),
+		view("sys", "columns", func(rd *Reader, db engine.DatabaseID) ([]columnRow, error) {
+			return rd.columns(db)
+		}, columnCols()...),
 		view("sys", "all_columns", func(rd *Reader, db engine.DatabaseID) ([]columnRow, error) {
 			l, err := rd.columns(db)
 			return append(l, rd.systemColumns()...), err
@@ -144,7 +162,12 @@ func objectViews() []viewMaker {
 				}
 			}
 			return out, err
-		}, append(columnCols(), variantInt("seed_value", func(r *columnRow) int64 { return r.seed }), variantInt("increment_value", func(r *columnRow) int64 { return r.step }))...),
+		},
+			append(
+				columnCols(),
+				variantInt("seed_value", func(r *columnRow) int64 { return r.seed }),
+				variantInt("increment_value", func(r *columnRow) int64 { return r.step }),
+			)...),
 		view("sys", "default_constraints", func(rd *Reader, db engine.DatabaseID) ([]columnRow, error) {
 			l, err := rd.columns(db)
 			var out []columnRow

@@ -41,7 +41,9 @@ func groupViews() []viewMaker {
 			bit("is_distributed", func(r *group) bool { return r.IsDistributed }),
 			tiny("cluster_type", func(r *group) uint8 { return r.ClusterType }).from(14),
 			desc("cluster_type_desc", func(r *group) string { return r.ClusterTypeDesc }).from(14),
-			integer("required_synchronized_secondaries_to_commit", func(r *group) int { return r.RequiredSecondariesToCommit }).from(14),
+			integer("required_synchronized_secondaries_to_commit", func(r *group) int {
+				return r.RequiredSecondariesToCommit
+			}).from(14),
 			bigint("sequence_number", func(r *group) int64 { return r.SequenceNumber }).from(14),
 			bit("is_contained", func(r *group) bool { return r.IsContained }).from(16),
 		)),
@@ -62,14 +64,18 @@ func groupViews() []viewMaker {
 			tiny("primary_role_allow_connections", func(r *replica) uint8 { return r.PrimaryConnections }),
 			desc("primary_role_allow_connections_desc", func(r *replica) string { return r.PrimaryConnectionsDesc }),
 			tiny("secondary_role_allow_connections", func(r *replica) uint8 { return r.SecondaryConnections }),
-			desc("secondary_role_allow_connections_desc", func(r *replica) string { return r.SecondaryConnectionsDesc }),
+			desc("secondary_role_allow_connections_desc", func(r *replica) string {
+				return r.SecondaryConnectionsDesc
+			}),
 			optTime("create_date", func(r *replica) engine.Opt[time.Time] { return r.CreateDate }),
 			optTime("modify_date", func(r *replica) engine.Opt[time.Time] { return r.ModifyDate }),
 			integer("backup_priority", func(r *replica) int { return r.BackupPriority }),
 			optNV("read_only_routing_url", 256, func(r *replica) engine.Opt[string] { return r.ReadOnlyRoutingURL }),
 			tiny("seeding_mode", func(r *replica) uint8 { return r.SeedingMode }),
 			desc("seeding_mode_desc", func(r *replica) string { return r.SeedingModeDesc }),
-			optNV("read_write_routing_url", 256, func(r *replica) engine.Opt[string] { return r.ReadWriteRoutingURL }).from(15),
+			optNV("read_write_routing_url", 256, func(r *replica) engine.Opt[string] {
+				return r.ReadWriteRoutingURL
+			}).from(15),
 		)),
 		view("sys", "dm_hadr_availability_replica_states", func(rd *Reader, _ engine.DatabaseID) ([]state, error) {
 			return rd.In.ReplicaStates(rd.Now, rd.ID)
@@ -86,12 +92,22 @@ func groupViews() []viewMaker {
 			optTiny("recovery_health", func(r *state) engine.Opt[uint8] { return r.RecoveryHealth }),
 			optNV("recovery_health_desc", 60, func(r *state) engine.Opt[string] { return r.RecoveryHealthDesc }),
 			optTiny("synchronization_health", func(r *state) engine.Opt[uint8] { return r.SynchronizationHealth }),
-			optNV("synchronization_health_desc", 60, func(r *state) engine.Opt[string] { return r.SynchronizationDesc }),
+			optNV("synchronization_health_desc", 60, func(r *state) engine.Opt[string] {
+				return r.SynchronizationDesc
+			}),
 			optInt("last_connect_error_number", func(r *state) engine.Opt[int] { return r.LastConnectErrorNumber }),
-			optNV("last_connect_error_description", 1024, func(r *state) engine.Opt[string] { return r.LastConnectErrorText }),
-			optTime("last_connect_error_timestamp", func(r *state) engine.Opt[time.Time] { return r.LastConnectErrorTime }),
-			optBig("write_lease_remaining_ticks", func(r *state) engine.Opt[int64] { return r.WriteLeaseRemainingTicks }).from(14),
-			optTime("current_configuration_commit_start_time_utc", func(r *state) engine.Opt[time.Time] { return r.ConfigurationCommitStart }).from(15),
+			optNV("last_connect_error_description", 1024, func(r *state) engine.Opt[string] {
+				return r.LastConnectErrorText
+			}),
+			optTime("last_connect_error_timestamp", func(r *state) engine.Opt[time.Time] {
+				return r.LastConnectErrorTime
+			}),
+			optBig("write_lease_remaining_ticks", func(r *state) engine.Opt[int64] {
+				return r.WriteLeaseRemainingTicks
+			}).from(14),
+			optTime("current_configuration_commit_start_time_utc", func(r *state) engine.Opt[time.Time] {
+				return r.ConfigurationCommitStart
+			}).from(15),
 			fixed[state]("is_internal", sqltypes.NewBit(false)).from(17),
 		),
 		view("sys", "dm_hadr_availability_group_states", func(rd *Reader, _ engine.DatabaseID) ([]gstate, error) {
@@ -100,11 +116,19 @@ func groupViews() []viewMaker {
 			guid("group_id", func(r *gstate) engine.GUID { return r.GroupID }),
 			optNV("primary_replica", 128, func(r *gstate) engine.Opt[string] { return r.PrimaryReplica }),
 			optTiny("primary_recovery_health", func(r *gstate) engine.Opt[uint8] { return r.PrimaryRecoveryHealth }),
-			optNV("primary_recovery_health_desc", 60, func(r *gstate) engine.Opt[string] { return r.PrimaryRecoveryHealthDesc }),
-			optTiny("secondary_recovery_health", func(r *gstate) engine.Opt[uint8] { return r.SecondaryRecoveryHealth }),
-			optNV("secondary_recovery_health_desc", 60, func(r *gstate) engine.Opt[string] { return r.SecondaryRecoveryHealthDesc }),
+			optNV("primary_recovery_health_desc", 60, func(r *gstate) engine.Opt[string] {
+				return r.PrimaryRecoveryHealthDesc
+			}),
+			optTiny("secondary_recovery_health", func(r *gstate) engine.Opt[uint8] {
+				return r.SecondaryRecoveryHealth
+			}),
+			optNV("secondary_recovery_health_desc", 60, func(r *gstate) engine.Opt[string] {
+				return r.SecondaryRecoveryHealthDesc
+			}),
 			optTiny("synchronization_health", func(r *gstate) engine.Opt[uint8] { return r.SynchronizationHealth }),
-			optNV("synchronization_health_desc", 60, func(r *gstate) engine.Opt[string] { return r.SynchronizationHealthDesc }),
+			optNV("synchronization_health_desc", 60, func(r *gstate) engine.Opt[string] {
+				return r.SynchronizationHealthDesc
+			}),
 		),
 		view("sys", "dm_hadr_database_replica_states", func(rd *Reader, _ engine.DatabaseID) ([]dstate, error) {
 			return rd.In.DatabaseReplicaStates(rd.Now, rd.ID)
@@ -161,9 +185,10 @@ func groupViews() []viewMaker {
 			optLSN("recovery_lsn", func(r *dcl) engine.Opt[engine.LSN] { return r.RecoveryLSN }),
 			optLSN("truncation_lsn", func(r *dcl) engine.Opt[engine.LSN] { return r.TruncationLSN }),
 		),
-		view("sys", "dm_hadr_availability_replica_cluster_states", func(rd *Reader, _ engine.DatabaseID) ([]rcl, error) {
-			return rd.In.ReplicaClusterStates(rd.Now, rd.ID)
-		},
+		view("sys", "dm_hadr_availability_replica_cluster_states",
+			func(rd *Reader, _ engine.DatabaseID) ([]rcl, error) {
+				return rd.In.ReplicaClusterStates(rd.Now, rd.ID)
+			},
 			guid("replica_id", func(r *rcl) engine.GUID { return r.ReplicaID }),
 			nv("replica_server_name", 256, func(r *rcl) string { return r.ReplicaServerName }),
 			guid("group_id", func(r *rcl) engine.GUID { return r.GroupID }),

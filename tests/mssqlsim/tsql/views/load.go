@@ -19,12 +19,17 @@ func loadViews() []viewMaker {
 	// padded is an nchar(128) column.
 	padded := func(name string, f func(r *counter) engine.Opt[string]) col[counter] {
 		t := sqltypes.Type{ID: sqltypes.NChar, Len: 128}
-		return col[counter]{name: name, typ: t, null: true, get: func(r *counter) value {
-			if o := f(r); o.OK {
-				return sqltypes.NewText(t, o.V+strings.Repeat(" ", max(128-sqltypes.TextLen(o.V), 0)))
-			}
-			return sqltypes.Null(t)
-		}}
+		return col[counter]{
+			name: name,
+			typ:  t,
+			null: true,
+			get: func(r *counter) value {
+				if o := f(r); o.OK {
+					return sqltypes.NewText(t, o.V+strings.Repeat(" ", max(128-sqltypes.TextLen(o.V), 0)))
+				}
+				return sqltypes.Null(t)
+			},
+		}
 	}
 	readMemory := func(rd *Reader, _ engine.DatabaseID) ([]memory, error) {
 		r, err := rd.In.Memory(rd.Now, rd.ID)
@@ -34,16 +39,25 @@ func loadViews() []viewMaker {
 	resident := func(r *memory) int64 { return r.Resident }
 	available := func(r *memory) int64 { return r.Total - r.Resident }
 	return []viewMaker{
-		view("sys", "dm_os_performance_counters", func(rd *Reader, _ engine.DatabaseID) ([]counter, error) { return rd.In.Counters(rd.Now, rd.ID) },
+		view("sys", "dm_os_performance_counters", func(rd *Reader, _ engine.DatabaseID) ([]counter, error) {
+			return rd.In.Counters(rd.Now, rd.ID)
+		},
 			padded("object_name", func(r *counter) engine.Opt[string] { return engine.Some(r.Object) }),
 			padded("counter_name", func(r *counter) engine.Opt[string] { return engine.Some(r.Counter) }),
 			padded("instance_name", func(r *counter) engine.Opt[string] { return r.Instance }),
-			bigint("cntr_value", func(r *counter) int64 { return r.Value }), integer("cntr_type", func(r *counter) int { return r.Type }),
+			bigint("cntr_value", func(r *counter) int64 { return r.Value }), integer("cntr_type", func(r *counter) int {
+				return r.Type
+			}),
 		),
-		view("sys", "dm_tran_database_transactions", func(rd *Reader, _ engine.DatabaseID) ([]txn, error) { return rd.In.Transactions(rd.Now, rd.ID) },
-			bigint("transaction_id", func(r *txn) int64 { return r.ID }), integer("database_id", func(r *txn) int { return int(r.DatabaseID) }),
+		view("sys", "dm_tran_database_transactions", func(rd *Reader, _ engine.DatabaseID) ([]txn, error) {
+			return rd.In.Transactions(rd.Now, rd.ID)
+		},
+			bigint("transaction_id", func(r *txn) int64 { return r.ID }), integer("database_id", func(r *txn) int {
+				return int(r.DatabaseID)
+			}),
 			timeOrNull("database_transaction_begin_time", func(r *txn) time.Time { return r.Began }),
-			fixed[txn]("database_transaction_type", sqltypes.NewInt(1)), fixed[txn]("database_transaction_state", sqltypes.NewInt(4)),
+			fixed[txn]("database_transaction_type", sqltypes.NewInt(1)),
+			fixed[txn]("database_transaction_state", sqltypes.NewInt(4)),
 			bigint("database_transaction_log_bytes_used", func(r *txn) int64 { return r.Bytes }),
 			bigint("database_transaction_log_bytes_reserved", func(r *txn) int64 { return r.Reserved }),
 			fixed[txn]("database_transaction_log_bytes_used_system", sqltypes.NewInt(0)),
@@ -53,7 +67,8 @@ func loadViews() []viewMaker {
 		view("sys", "dm_os_process_memory", readMemory,
 			bigint("physical_memory_in_use_kb", resident), bigint("virtual_address_space_committed_kb", resident),
 			bigint("page_fault_count", func(r *memory) int64 { return r.Resident / 4 }),
-			fixed[memory]("memory_utilization_percentage", sqltypes.NewInt(100)), bigint("available_commit_limit_kb", available),
+			fixed[memory]("memory_utilization_percentage", sqltypes.NewInt(100)),
+			bigint("available_commit_limit_kb", available),
 		),
 		view("sys", "dm_os_sys_memory", readMemory,
 			bigint("total_physical_memory_kb", total), bigint("available_physical_memory_kb", available),
@@ -66,10 +81,14 @@ func loadViews() []viewMaker {
 func FileStats(l []engine.FileStatsRow) ([]Column, []engine.Row) {
 	type file = engine.FileStatsRow
 	return result(math.MaxInt, l,
-		small("database_id", func(r *file) int { return int(r.DatabaseID) }), small("file_id", func(r *file) int { return r.FileID }),
-		bigint("num_of_reads", func(r *file) int64 { return r.Reads }), bigint("num_of_bytes_read", func(r *file) int64 { return r.ReadBytes }),
+		small("database_id", func(r *file) int { return int(r.DatabaseID) }), small("file_id", func(r *file) int {
+			return r.FileID
+		}),
+		bigint("num_of_reads", func(r *file) int64 { return r.Reads }),
+		bigint("num_of_bytes_read", func(r *file) int64 { return r.ReadBytes }),
 		bigint("io_stall_read_ms", func(r *file) int64 { return r.ReadStall.Milliseconds() }),
-		bigint("num_of_writes", func(r *file) int64 { return r.Writes }), bigint("num_of_bytes_written", func(r *file) int64 { return r.WrittenBytes }),
+		bigint("num_of_writes", func(r *file) int64 { return r.Writes }),
+		bigint("num_of_bytes_written", func(r *file) int64 { return r.WrittenBytes }),
 		bigint("io_stall_write_ms", func(r *file) int64 { return r.WriteStall.Milliseconds() }),
 		bigint("io_stall", func(r *file) int64 { return (r.ReadStall + r.WriteStall).Milliseconds() }),
 		bigint("size_on_disk_bytes", func(r *file) int64 { return r.Size }),

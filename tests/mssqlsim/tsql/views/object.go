@@ -58,20 +58,55 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 		for n, k := range t.Keys {
 			switch {
 			case k.Primary:
-				l = append(l, objectRow{name: k.Name, schema: t.Schema, id: keyObject(t.ID, n), parent: int(t.ID), typ: "PK", typeDesc: "PRIMARY_KEY_CONSTRAINT"})
+				l = append(l, objectRow{
+					name:     k.Name,
+					schema:   t.Schema,
+					id:       keyObject(t.ID, n),
+					parent:   int(t.ID),
+					typ:      "PK",
+					typeDesc: "PRIMARY_KEY_CONSTRAINT",
+				})
 			case k.Unique:
-				l = append(l, objectRow{name: k.Name, schema: t.Schema, id: keyObject(t.ID, n), parent: int(t.ID), typ: "UQ", typeDesc: "UNIQUE_CONSTRAINT"})
+				l = append(l, objectRow{
+					name:     k.Name,
+					schema:   t.Schema,
+					id:       keyObject(t.ID, n),
+					parent:   int(t.ID),
+					typ:      "UQ",
+					typeDesc: "UNIQUE_CONSTRAINT",
+				})
 			}
 		}
 		for n, k := range t.Checks {
-			l = append(l, objectRow{name: k.Name, schema: t.Schema, id: keyObject(t.ID, 200+n), parent: int(t.ID), typ: "C ", typeDesc: "CHECK_CONSTRAINT"})
+			l = append(l, objectRow{
+				name:     k.Name,
+				schema:   t.Schema,
+				id:       keyObject(t.ID, 200+n),
+				parent:   int(t.ID),
+				typ:      "C ",
+				typeDesc: "CHECK_CONSTRAINT",
+			})
 		}
 		for n, k := range t.Foreign {
-			l = append(l, objectRow{name: k.Name, schema: t.Schema, id: keyObject(t.ID, 300+n), parent: int(t.ID), typ: "F ", typeDesc: "FOREIGN_KEY_CONSTRAINT"})
+			l = append(l, objectRow{
+				name:     k.Name,
+				schema:   t.Schema,
+				id:       keyObject(t.ID, 300+n),
+				parent:   int(t.ID),
+				typ:      "F ",
+				typeDesc: "FOREIGN_KEY_CONSTRAINT",
+			})
 		}
 		for i, c := range t.Columns {
 			if c.Default != "" {
-				l = append(l, objectRow{name: c.DefaultName, schema: t.Schema, id: keyObject(t.ID, 500+i), parent: int(t.ID), typ: "D ", typeDesc: "DEFAULT_CONSTRAINT"})
+				l = append(l, objectRow{
+					name:     c.DefaultName,
+					schema:   t.Schema,
+					id:       keyObject(t.ID, 500+i),
+					parent:   int(t.ID),
+					typ:      "D ",
+					typeDesc: "DEFAULT_CONSTRAINT",
+				})
 			}
 		}
 	}
@@ -91,7 +126,8 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 		case engine.DatabaseTrigger:
 			continue
 		}
-		if rd.In.DatabasePermitted(rd.ID, db, m.ID, "VIEW DEFINITION") || rd.In.DatabasePermitted(rd.ID, db, m.ID, "EXECUTE") {
+		if rd.In.DatabasePermitted(rd.ID, db, m.ID, "VIEW DEFINITION") ||
+			rd.In.DatabasePermitted(rd.ID, db, m.ID, "EXECUTE") {
 			l = append(l, o)
 		}
 	}
@@ -154,7 +190,21 @@ func (rd *Reader) columns(db engine.DatabaseID) ([]columnRow, error) {
 	var l []columnRow
 	for _, t := range tables {
 		for i, c := range t.Columns {
-			r := columnRow{object: int(t.ID), schema: t.Schema, table: t.Name, base: true, name: c.Name, id: i + 1, typ: c.Type, nullable: c.Nullable, identity: c.Identity, seed: c.Seed, step: c.Step, deflt: c.Default, dfltNam: c.DefaultName}
+			r := columnRow{
+				object:   int(t.ID),
+				schema:   t.Schema,
+				table:    t.Name,
+				base:     true,
+				name:     c.Name,
+				id:       i + 1,
+				typ:      c.Type,
+				nullable: c.Nullable,
+				identity: c.Identity,
+				seed:     c.Seed,
+				step:     c.Step,
+				deflt:    c.Default,
+				dfltNam:  c.DefaultName,
+			}
 			if c.Default != "" {
 				r.dfltID = keyObject(t.ID, 500+i)
 			}
@@ -169,7 +219,15 @@ func (rd *Reader) systemColumns() []columnRow {
 	var l []columnRow
 	for _, v := range rd.sortedViews() {
 		for i, c := range v.Columns {
-			l = append(l, columnRow{object: int(v.ID()), schema: v.Schema, table: v.Name, name: c.Name, id: i + 1, typ: c.Type, nullable: c.Nullable})
+			l = append(l, columnRow{
+				object:   int(v.ID()),
+				schema:   v.Schema,
+				table:    v.Name,
+				name:     c.Name,
+				id:       i + 1,
+				typ:      c.Type,
+				nullable: c.Nullable,
+			})
 		}
 	}
 	return l

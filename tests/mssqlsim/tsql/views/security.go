@@ -37,7 +37,9 @@ func securityViews() []viewMaker {
 			nullCol[prin]("credential_id", sqltypes.TInt),
 		}
 	}
-	owner := optInt("owning_principal_id", func(r *prin) engine.Opt[int] { return engine.Opt[int]{V: int(r.OwnerID), OK: r.OwnerID != 0} })
+	owner := optInt("owning_principal_id", func(r *prin) engine.Opt[int] {
+		return engine.Opt[int]{V: int(r.OwnerID), OK: r.OwnerID != 0}
+	})
 	fixedRole := bit("is_fixed_role", func(r *prin) bool { return r.IsFixedRole })
 	permission := []col[perm]{
 		tiny("class", func(r *perm) uint8 { return r.Class }),
@@ -72,7 +74,9 @@ func securityViews() []viewMaker {
 	}
 	endpoints := func(keep func(r *ep) bool) func(rd *Reader, _ engine.DatabaseID) ([]ep, error) {
 		return func(rd *Reader, _ engine.DatabaseID) ([]ep, error) {
-			return slices.DeleteFunc(slices.Clone(rd.In.Endpoints(rd.Now, rd.ID)), func(r ep) bool { return !keep(&r) }), nil
+			return slices.DeleteFunc(slices.Clone(rd.In.Endpoints(rd.Now, rd.ID)), func(r ep) bool {
+				return !keep(&r)
+			}), nil
 		}
 	}
 	return []viewMaker{
@@ -80,7 +84,9 @@ func securityViews() []viewMaker {
 			return rd.In.ServerPrincipals(rd.Now, rd.ID), nil
 		}, append(principal(), owner, fixedRole)...),
 		view("sys", "sql_logins", func(rd *Reader, _ engine.DatabaseID) ([]prin, error) {
-			return slices.DeleteFunc(slices.Clone(rd.In.ServerPrincipals(rd.Now, rd.ID)), func(r prin) bool { return r.Type != "S" }), nil
+			return slices.DeleteFunc(slices.Clone(rd.In.ServerPrincipals(rd.Now, rd.ID)), func(r prin) bool {
+				return r.Type != "S"
+			}), nil
 		}, append(principal(),
 			bit("is_policy_checked", func(r *prin) bool { return r.PolicyChecked }),
 			bit("is_expiration_checked", func(r *prin) bool { return r.ExpirationChecked }),
@@ -106,7 +112,9 @@ func securityViews() []viewMaker {
 			bin("sid", 85, func(r *prin) []byte { return r.SID }),
 			fixedRole,
 			integer("authentication_type", func(r *prin) int { return authentication(r) }),
-			desc("authentication_type_desc", func(r *prin) string { return [...]string{"NONE", "INSTANCE"}[authentication(r)] }),
+			desc("authentication_type_desc", func(r *prin) string {
+				return [...]string{"NONE", "INSTANCE"}[authentication(r)]
+			}),
 			nullCol[prin]("default_language_name", sqltypes.TNVarChar(128)),
 			nullCol[prin]("default_language_lcid", sqltypes.TInt),
 		),
@@ -117,12 +125,16 @@ func securityViews() []viewMaker {
 			return rd.In.DatabaseRoleMembers(rd.Now, rd.ID, db), nil
 		}),
 		ofCatalog(view("sys", "endpoints", endpoints(func(*ep) bool { return true }), endpoint()...)),
-		ofCatalog(view("sys", "tcp_endpoints", endpoints(func(r *ep) bool { return r.Protocol == 2 }), append(endpoint(),
+		ofCatalog(view("sys", "tcp_endpoints", endpoints(func(r *ep) bool {
+			return r.Protocol == 2
+		}), append(endpoint(),
 			integer("port", func(r *ep) int { return r.Port }),
 			fixed[ep]("is_dynamic_port", sqltypes.NewBit(false)),
 			nv("ip_address", 45, func(r *ep) string { return r.IPAddress }),
 		)...)),
-		ofCatalog(view("sys", "database_mirroring_endpoints", endpoints(func(r *ep) bool { return r.Type == 4 }), append(endpoint(),
+		ofCatalog(view("sys", "database_mirroring_endpoints", endpoints(func(r *ep) bool {
+			return r.Type == 4
+		}), append(endpoint(),
 			tiny("role", func(r *ep) uint8 { return r.Role }),
 			desc("role_desc", func(r *ep) string { return r.RoleDesc }),
 			bit("is_encryption_enabled", func(r *ep) bool { return r.IsEncryptionEnabled }),
@@ -141,7 +153,11 @@ func securityViews() []viewMaker {
 			sysname("name", func(r *cert) string { return r.Name }),
 			integer("certificate_id", func(r *cert) int { return r.ID }),
 			integer("principal_id", func(r *cert) int { return int(r.PrincipalID) }),
-			col[cert]{name: "pvt_key_encryption_type", typ: char2, get: func(r *cert) value { return sqltypes.NewText(char2, r.PrivateKeyType) }},
+			col[cert]{
+				name: "pvt_key_encryption_type",
+				typ:  char2,
+				get:  func(r *cert) value { return sqltypes.NewText(char2, r.PrivateKeyType) },
+			},
 			desc("pvt_key_encryption_type_desc", func(r *cert) string { return r.PrivateKeyTypeDesc }),
 			bit("is_active_for_begin_dialog", func(r *cert) bool { return r.IsActiveForDialog }),
 			nv("issuer_name", 442, func(r *cert) string { return r.Issuer }),
@@ -156,7 +172,9 @@ func securityViews() []viewMaker {
 			optTime("pvt_key_last_backup_date", func(r *cert) engine.Opt[time.Time] { return r.LastKeyBackup }),
 			integer("key_length", func(r *cert) int { return r.KeyLength }),
 		)),
-		view("sys", "credentials", func(rd *Reader, _ engine.DatabaseID) ([]cred, error) { return rd.In.Credentials(rd.Now, rd.ID), nil },
+		view("sys", "credentials", func(rd *Reader, _ engine.DatabaseID) ([]cred, error) {
+			return rd.In.Credentials(rd.Now, rd.ID), nil
+		},
 			integer("credential_id", func(r *cred) int { return r.ID }),
 			sysname("name", func(r *cred) string { return r.Name }),
 			nv("credential_identity", 4000, func(r *cred) string { return r.Identity }),
@@ -175,7 +193,11 @@ func securityViews() []viewMaker {
 			integer("principal_id", func(r *key) int { return int(r.PrincipalID) }),
 			integer("symmetric_key_id", func(r *key) int { return r.ID }),
 			integer("key_length", func(r *key) int { return r.KeyLength }),
-			col[key]{name: "key_algorithm", typ: char2, get: func(r *key) value { return sqltypes.NewText(char2, r.Algorithm) }},
+			col[key]{
+				name: "key_algorithm",
+				typ:  char2,
+				get:  func(r *key) value { return sqltypes.NewText(char2, r.Algorithm) },
+			},
 			desc("algorithm_desc", func(r *key) string { return r.AlgoDesc }),
 			datetime("create_date", func(r *key) time.Time { return r.CreateDate }),
 			datetime("modify_date", func(r *key) time.Time { return r.ModifyDate }),

@@ -5,10 +5,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
 )
 
-// suspectPages is the table of msdb with the pages that could not be read. Each damaged database has page (1:312) with a bad checksum.
+// suspectPages is the table of msdb with the pages that could not be read. Each damaged database has page
+// (1:312) with a bad checksum.
 func suspectPages() viewMaker {
 	type row = engine.DatabaseID
-	return view("dbo", "suspect_pages", func(rd *Reader, _ engine.DatabaseID) ([]row, error) { return rd.In.DamagedDatabases(), nil },
+	return view("dbo", "suspect_pages", func(rd *Reader, _ engine.DatabaseID) ([]row, error) {
+		return rd.In.DamagedDatabases(), nil
+	},
 		integer("database_id", func(r *row) int { return int(*r) }),
 		fixed[row]("file_id", sqltypes.NewInt(1)),
 		bigint("page_id", func(*row) int64 { return 312 }),

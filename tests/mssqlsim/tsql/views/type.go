@@ -9,7 +9,12 @@ type SchemaRow struct {
 
 // Schemas are the schemas of every database; others cannot be made.
 func Schemas() []SchemaRow {
-	return []SchemaRow{{ID: 1, Name: "dbo"}, {ID: 2, Name: "guest"}, {ID: 3, Name: "INFORMATION_SCHEMA"}, {ID: 4, Name: "sys"}}
+	return []SchemaRow{
+		{ID: 1, Name: "dbo"},
+		{ID: 2, Name: "guest"},
+		{ID: 3, Name: "INFORMATION_SCHEMA"},
+		{ID: 4, Name: "sys"},
+	}
 }
 
 func schemaID(name string) int {
@@ -33,11 +38,29 @@ type TypeRow struct {
 // Types are the rows of sys.types that the simulator knows.
 func Types() []TypeRow {
 	return []TypeRow{
-		{Name: "uniqueidentifier", system: 36, User: 36, length: 16, precision: 0, scale: 0, collation: false, null: true},
+		{
+			Name:      "uniqueidentifier",
+			system:    36,
+			User:      36,
+			length:    16,
+			precision: 0,
+			scale:     0,
+			collation: false,
+			null:      true,
+		},
 		{Name: "date", system: 40, User: 40, length: 3, precision: 10, scale: 0, collation: false, null: true},
 		{Name: "time", system: 41, User: 41, length: 5, precision: 16, scale: 7, collation: false, null: true},
 		{Name: "datetime2", system: 42, User: 42, length: 8, precision: 27, scale: 7, collation: false, null: true},
-		{Name: "datetimeoffset", system: 43, User: 43, length: 10, precision: 34, scale: 7, collation: false, null: true},
+		{
+			Name:      "datetimeoffset",
+			system:    43,
+			User:      43,
+			length:    10,
+			precision: 34,
+			scale:     7,
+			collation: false,
+			null:      true,
+		},
 		{Name: "tinyint", system: 48, User: 48, length: 1, precision: 3, scale: 0, collation: false, null: true},
 		{Name: "smallint", system: 52, User: 52, length: 2, precision: 5, scale: 0, collation: false, null: true},
 		{Name: "int", system: 56, User: 56, length: 4, precision: 10, scale: 0, collation: false, null: true},

@@ -95,16 +95,29 @@ func (c col[T]) from(major int) col[T] {
 type viewMaker func(major int) *View
 
 // view defines a view over rows that the engine gives.
-func view[T any](schema, name string, fetch func(rd *Reader, db engine.DatabaseID) ([]T, error), cols ...col[T]) viewMaker {
+func view[T any](
+	schema, name string,
+	fetch func(rd *Reader, db engine.DatabaseID) ([]T, error),
+	cols ...col[T],
+) viewMaker {
 	return func(major int) *View {
 		var have []col[T]
-		v := &View{Schema: schema, Name: name, OpensDatabases: strings.HasPrefix(name, "dm_hadr_database_replica_") || name == "database_recovery_status"}
+		v := &View{
+			Schema:         schema,
+			Name:           name,
+			OpensDatabases: strings.HasPrefix(name, "dm_hadr_database_replica_") || name == "database_recovery_status",
+		}
 		for _, c := range cols {
 			if c.since > major {
 				continue
 			}
 			have = append(have, c)
-			v.Columns = append(v.Columns, Column{Name: c.name, Type: c.typ, Nullable: c.null, Keyword: keyword(c.name, c.typ)})
+			v.Columns = append(v.Columns, Column{
+				Name:     c.name,
+				Type:     c.typ,
+				Nullable: c.null,
+				Keyword:  keyword(c.name, c.typ),
+			})
 		}
 		v.Read = func(rd *Reader, db engine.DatabaseID, used []bool, cells []value) ([]value, int, int, error) {
 			l, err := fetch(rd, db)
@@ -158,23 +171,33 @@ func guid[T any](name string, f func(r *T) engine.GUID) col[T] {
 }
 
 func optGUID[T any](name string, f func(r *T) engine.Opt[engine.GUID]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TGUID, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewGUID(o.V)
-		}
-		return sqltypes.Null(sqltypes.TGUID)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TGUID,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewGUID(o.V)
+			}
+			return sqltypes.Null(sqltypes.TGUID)
+		},
+	}
 }
 
 // nv is an nvarchar(n) column, NULL when empty.
 func nv[T any](name string, n int, f func(r *T) string) col[T] {
 	t := sqltypes.TNVarChar(n)
-	return col[T]{name: name, typ: t, null: true, get: func(r *T) value {
-		if s := f(r); s != "" {
-			return sqltypes.NewText(t, s)
-		}
-		return sqltypes.Null(t)
-	}}
+	return col[T]{
+		name: name,
+		typ:  t,
+		null: true,
+		get: func(r *T) value {
+			if s := f(r); s != "" {
+				return sqltypes.NewText(t, s)
+			}
+			return sqltypes.Null(t)
+		},
+	}
 }
 
 // desc is a _desc column: nvarchar(60).
@@ -186,22 +209,32 @@ func sysname[T any](name string, f func(r *T) string) col[T] {
 
 func vc[T any](name string, n int, f func(r *T) string) col[T] {
 	t := sqltypes.TVarChar(n)
-	return col[T]{name: name, typ: t, null: true, get: func(r *T) value {
-		if s := f(r); s != "" {
-			return sqltypes.NewText(t, s)
-		}
-		return sqltypes.Null(t)
-	}}
+	return col[T]{
+		name: name,
+		typ:  t,
+		null: true,
+		get: func(r *T) value {
+			if s := f(r); s != "" {
+				return sqltypes.NewText(t, s)
+			}
+			return sqltypes.Null(t)
+		},
+	}
 }
 
 func optNV[T any](name string, n int, f func(r *T) engine.Opt[string]) col[T] {
 	t := sqltypes.TNVarChar(n)
-	return col[T]{name: name, typ: t, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewText(t, o.V)
-		}
-		return sqltypes.Null(t)
-	}}
+	return col[T]{
+		name: name,
+		typ:  t,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewText(t, o.V)
+			}
+			return sqltypes.Null(t)
+		},
+	}
 }
 
 func integer[T any](name string, f func(r *T) int) col[T] {
@@ -209,29 +242,48 @@ func integer[T any](name string, f func(r *T) int) col[T] {
 }
 
 func optInt[T any](name string, f func(r *T) engine.Opt[int]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TInt, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewInt(int32(o.V))
-		}
-		return sqltypes.Null(sqltypes.TInt)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TInt,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewInt(int32(o.V))
+			}
+			return sqltypes.Null(sqltypes.TInt)
+		},
+	}
 }
 
 func small[T any](name string, f func(r *T) int) col[T] {
-	return col[T]{name: name, typ: sqltypes.TSmallInt, get: func(r *T) value { return sqltypes.NewSmallInt(int16(f(r))) }}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TSmallInt,
+		get:  func(r *T) value { return sqltypes.NewSmallInt(int16(f(r))) },
+	}
 }
 
 func tiny[T any](name string, f func(r *T) uint8) col[T] {
-	return col[T]{name: name, typ: sqltypes.TTinyInt, null: true, get: func(r *T) value { return sqltypes.NewTinyInt(f(r)) }}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TTinyInt,
+		null: true,
+		get:  func(r *T) value { return sqltypes.NewTinyInt(f(r)) },
+	}
 }
 
 func optTiny[T any](name string, f func(r *T) engine.Opt[uint8]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TTinyInt, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewTinyInt(o.V)
-		}
-		return sqltypes.Null(sqltypes.TTinyInt)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TTinyInt,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewTinyInt(o.V)
+			}
+			return sqltypes.Null(sqltypes.TTinyInt)
+		},
+	}
 }
 
 func bigint[T any](name string, f func(r *T) int64) col[T] {
@@ -239,12 +291,17 @@ func bigint[T any](name string, f func(r *T) int64) col[T] {
 }
 
 func optBig[T any](name string, f func(r *T) engine.Opt[int64]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TBigInt, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewBigInt(o.V)
-		}
-		return sqltypes.Null(sqltypes.TBigInt)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TBigInt,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewBigInt(o.V)
+			}
+			return sqltypes.Null(sqltypes.TBigInt)
+		},
+	}
 }
 
 func bit[T any](name string, f func(r *T) bool) col[T] {
@@ -252,57 +309,87 @@ func bit[T any](name string, f func(r *T) bool) col[T] {
 }
 
 func optBit[T any](name string, f func(r *T) engine.Opt[bool]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TBit, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewBit(o.V)
-		}
-		return sqltypes.Null(sqltypes.TBit)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TBit,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewBit(o.V)
+			}
+			return sqltypes.Null(sqltypes.TBit)
+		},
+	}
 }
 
 func datetime[T any](name string, f func(r *T) time.Time) col[T] {
-	return col[T]{name: name, typ: sqltypes.TDateTime, null: true, get: func(r *T) value { return sqltypes.NewDateTime(f(r)) }}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TDateTime,
+		null: true,
+		get:  func(r *T) value { return sqltypes.NewDateTime(f(r)) },
+	}
 }
 
 func optTime[T any](name string, f func(r *T) engine.Opt[time.Time]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TDateTime, null: true, get: func(r *T) value {
-		if o := f(r); o.OK {
-			return sqltypes.NewDateTime(o.V)
-		}
-		return sqltypes.Null(sqltypes.TDateTime)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TDateTime,
+		null: true,
+		get: func(r *T) value {
+			if o := f(r); o.OK {
+				return sqltypes.NewDateTime(o.V)
+			}
+			return sqltypes.Null(sqltypes.TDateTime)
+		},
+	}
 }
 
 func optLSN[T any](name string, f func(r *T) engine.Opt[engine.LSN]) col[T] {
-	return col[T]{name: name, typ: sqltypes.TLSN, null: true, get: func(r *T) value {
-		switch o := f(r); {
-		case o.V == engine.NoLSN:
-			v, _ := sqltypes.Cast(sqltypes.NewVarChar("4294967295429496729500001"), sqltypes.TLSN, 0)
-			return v
-		case o.OK:
-			return sqltypes.NewLSN(uint64(o.V))
-		}
-		return sqltypes.Null(sqltypes.TLSN)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TLSN,
+		null: true,
+		get: func(r *T) value {
+			switch o := f(r); {
+			case o.V == engine.NoLSN:
+				v, _ := sqltypes.Cast(sqltypes.NewVarChar("4294967295429496729500001"), sqltypes.TLSN, 0)
+				return v
+			case o.OK:
+				return sqltypes.NewLSN(uint64(o.V))
+			}
+			return sqltypes.Null(sqltypes.TLSN)
+		},
+	}
 }
 
 func lsn[T any](name string, f func(r *T) engine.LSN) col[T] {
-	return col[T]{name: name, typ: sqltypes.TLSN, null: true, get: func(r *T) value {
-		if l := f(r); l != 0 {
-			return sqltypes.NewLSN(uint64(l))
-		}
-		return sqltypes.Null(sqltypes.TLSN)
-	}}
+	return col[T]{
+		name: name,
+		typ:  sqltypes.TLSN,
+		null: true,
+		get: func(r *T) value {
+			if l := f(r); l != 0 {
+				return sqltypes.NewLSN(uint64(l))
+			}
+			return sqltypes.Null(sqltypes.TLSN)
+		},
+	}
 }
 
 func bin[T any](name string, n int, f func(r *T) []byte) col[T] {
 	t := sqltypes.TVarBinary(n)
-	return col[T]{name: name, typ: t, null: true, get: func(r *T) value {
-		if b := f(r); b != nil {
-			return sqltypes.NewBinary(b)
-		}
-		return sqltypes.Null(t)
-	}}
+	return col[T]{
+		name: name,
+		typ:  t,
+		null: true,
+		get: func(r *T) value {
+			if b := f(r); b != nil {
+				return sqltypes.NewBinary(b)
+			}
+			return sqltypes.Null(t)
+		},
+	}
 }
 
 // Catalog is the views of one major version, by "schema.name" in lower case.
@@ -322,7 +409,19 @@ func Of(major int) Catalog {
 		return m
 	}
 	m := Catalog{}
-	for _, l := range [...][]viewMaker{groupViews(), serverViews(), securityViews(), objectViews(), informationViews(), backupViews(), spaceViews(), encryptionViews(), loadViews(), containerViews(), agentViews()} {
+	for _, l := range [...][]viewMaker{
+		groupViews(),
+		serverViews(),
+		securityViews(),
+		objectViews(),
+		informationViews(),
+		backupViews(),
+		spaceViews(),
+		encryptionViews(),
+		loadViews(),
+		containerViews(),
+		agentViews(),
+	} {
 		for _, mk := range l {
 			v := mk(major)
 			m[v.Schema+"."+v.Name] = v

@@ -48,9 +48,17 @@ type Platform struct {
 // supported pairs of the index's own test.
 func supported() [][2]string {
 	return [][2]string{
-		{"windows", "386"}, {"windows", "amd64"}, {"windows", "arm64"},
-		{"linux", "386"}, {"linux", "amd64"}, {"linux", "arm"}, {"linux", "arm64"}, {"linux", "ppc64le"},
-		{"darwin", "386"}, {"darwin", "amd64"}, {"darwin", "arm64"},
+		{"windows", "386"},
+		{"windows", "amd64"},
+		{"windows", "arm64"},
+		{"linux", "386"},
+		{"linux", "amd64"},
+		{"linux", "arm"},
+		{"linux", "arm64"},
+		{"linux", "ppc64le"},
+		{"darwin", "386"},
+		{"darwin", "amd64"},
+		{"darwin", "arm64"},
 	}
 }
 
@@ -76,7 +84,10 @@ func Check(file string, text []byte) (Manifest, error) {
 	if base := path.Base(file); base != name+".yaml" {
 		bad("the file is %s, the plugin %s", base, name)
 	}
-	if !safeName.MatchString(name) || !kebab.MatchString(name) || device.MatchString(name) || strings.HasPrefix(name, "kube") {
+	if !safeName.MatchString(name) ||
+		!kebab.MatchString(name) ||
+		device.MatchString(name) ||
+		strings.HasPrefix(name, "kube") {
 		bad("the name %q is not allowed", name)
 	}
 	s := m.Spec

@@ -17,15 +17,22 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func (s *controllerServer) ControllerPublishVolume(_ context.Context, r *csispec.ControllerPublishVolumeRequest) (*csispec.ControllerPublishVolumeResponse, error) {
+func (s *controllerServer) ControllerPublishVolume(
+	_ context.Context,
+	r *csispec.ControllerPublishVolumeRequest,
+) (*csispec.ControllerPublishVolumeResponse, error) {
 	if _, err := s.store.get(r.GetVolumeId()); err != nil {
 		return nil, volumeError(err)
 	}
 	return &csispec.ControllerPublishVolumeResponse{}, nil
 }
 
-// ControllerUnpublishVolume kills the programs that serve the node's mounts. One that is frozen dies before it does anything else.
-func (s *controllerServer) ControllerUnpublishVolume(_ context.Context, r *csispec.ControllerUnpublishVolumeRequest) (*csispec.ControllerUnpublishVolumeResponse, error) {
+// ControllerUnpublishVolume kills the programs that serve the node's mounts. One that is frozen dies
+// before it does anything else.
+func (s *controllerServer) ControllerUnpublishVolume(
+	_ context.Context,
+	r *csispec.ControllerUnpublishVolumeRequest,
+) (*csispec.ControllerUnpublishVolumeResponse, error) {
 	v, err := s.store.get(r.GetVolumeId())
 	if err != nil && !errors.Is(err, errNoVolume) {
 		return nil, volumeError(err)
@@ -66,7 +73,11 @@ func (s *nodeServer) mountRevocable(ctx context.Context, v volume, target string
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
-	if err := os.WriteFile(s.store.mountPrefix(v.ID, s.node)+strconv.Itoa(c.Process.Pid), []byte(strings.Join(c.Args, "\x00")+"\x00"), 0o644); err != nil {
+	if err := os.WriteFile(
+		s.store.mountPrefix(v.ID, s.node)+strconv.Itoa(c.Process.Pid),
+		[]byte(strings.Join(c.Args, "\x00")+"\x00"),
+		0o644,
+	); err != nil {
 		return errors.Join(err, c.Process.Kill())
 	}
 	for !mounted() {

@@ -25,11 +25,17 @@ type identityServer struct {
 	version string
 }
 
-func (s *identityServer) GetPluginInfo(context.Context, *csispec.GetPluginInfoRequest) (*csispec.GetPluginInfoResponse, error) {
+func (s *identityServer) GetPluginInfo(
+	context.Context,
+	*csispec.GetPluginInfoRequest,
+) (*csispec.GetPluginInfoResponse, error) {
 	return &csispec.GetPluginInfoResponse{Name: DriverName, VendorVersion: s.version}, nil
 }
 
-func (s *identityServer) GetPluginCapabilities(context.Context, *csispec.GetPluginCapabilitiesRequest) (*csispec.GetPluginCapabilitiesResponse, error) {
+func (s *identityServer) GetPluginCapabilities(
+	context.Context,
+	*csispec.GetPluginCapabilitiesRequest,
+) (*csispec.GetPluginCapabilitiesResponse, error) {
 	return &csispec.GetPluginCapabilitiesResponse{Capabilities: []*csispec.PluginCapability{
 		{Type: &csispec.PluginCapability_Service_{Service: &csispec.PluginCapability_Service{
 			Type: csispec.PluginCapability_Service_CONTROLLER_SERVICE,
@@ -49,7 +55,10 @@ type controllerServer struct {
 	store *store
 }
 
-func (s *controllerServer) ControllerGetCapabilities(context.Context, *csispec.ControllerGetCapabilitiesRequest) (*csispec.ControllerGetCapabilitiesResponse, error) {
+func (s *controllerServer) ControllerGetCapabilities(
+	context.Context,
+	*csispec.ControllerGetCapabilitiesRequest,
+) (*csispec.ControllerGetCapabilitiesResponse, error) {
 	out := &csispec.ControllerGetCapabilitiesResponse{}
 	for _, t := range []csispec.ControllerServiceCapability_RPC_Type{
 		csispec.ControllerServiceCapability_RPC_CREATE_DELETE_VOLUME,
@@ -64,9 +73,13 @@ func (s *controllerServer) ControllerGetCapabilities(context.Context, *csispec.C
 	return out, nil
 }
 
-func (s *controllerServer) CreateVolume(_ context.Context, r *csispec.CreateVolumeRequest) (*csispec.CreateVolumeResponse, error) {
+func (s *controllerServer) CreateVolume(
+	_ context.Context,
+	r *csispec.CreateVolumeRequest,
+) (*csispec.CreateVolumeResponse, error) {
 	if !validID(r.GetName()) {
-		return nil, status.Errorf(codes.InvalidArgument, "volume name %q: want letters, digits, dots, dashes and underscores", r.GetName())
+		return nil, status.Errorf(codes.InvalidArgument,
+			"volume name %q: want letters, digits, dots, dashes and underscores", r.GetName())
 	}
 	if err := checkCapabilities(r.GetVolumeCapabilities()); err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
@@ -84,21 +97,28 @@ func (s *controllerServer) CreateVolume(_ context.Context, r *csispec.CreateVolu
 		}
 	}
 	if size < 0 || limit < 0 || (limit > 0 && size > limit) {
-		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had", required, limit)
+		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had",
+			required, limit)
 	}
 	v, err := s.store.create(r.GetName(), size, r.GetParameters())
 	if err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
 	if v.CapacityBytes < required || (limit > 0 && v.CapacityBytes > limit) {
-		return nil, status.Errorf(codes.AlreadyExists, "volume %s exists with %d bytes, which is outside %d to %d", v.ID, v.CapacityBytes, required, limit)
+		return nil, status.Errorf(codes.AlreadyExists, "volume %s exists with %d bytes, which is outside %d to %d",
+			v.ID, v.CapacityBytes, required, limit)
 	}
 	return &csispec.CreateVolumeResponse{Volume: &csispec.Volume{
-		VolumeId: v.ID, CapacityBytes: v.CapacityBytes, VolumeContext: r.GetParameters(),
+		VolumeId:      v.ID,
+		CapacityBytes: v.CapacityBytes,
+		VolumeContext: r.GetParameters(),
 	}}, nil
 }
 
-func (s *controllerServer) DeleteVolume(_ context.Context, r *csispec.DeleteVolumeRequest) (*csispec.DeleteVolumeResponse, error) {
+func (s *controllerServer) DeleteVolume(
+	_ context.Context,
+	r *csispec.DeleteVolumeRequest,
+) (*csispec.DeleteVolumeResponse, error) {
 	if r.GetVolumeId() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume id is missing")
 	}
@@ -108,7 +128,10 @@ func (s *controllerServer) DeleteVolume(_ context.Context, r *csispec.DeleteVolu
 	return &csispec.DeleteVolumeResponse{}, nil
 }
 
-func (s *controllerServer) ValidateVolumeCapabilities(_ context.Context, r *csispec.ValidateVolumeCapabilitiesRequest) (*csispec.ValidateVolumeCapabilitiesResponse, error) {
+func (s *controllerServer) ValidateVolumeCapabilities(
+	_ context.Context,
+	r *csispec.ValidateVolumeCapabilitiesRequest,
+) (*csispec.ValidateVolumeCapabilitiesResponse, error) {
 	if len(r.GetVolumeCapabilities()) == 0 {
 		return nil, status.Error(codes.InvalidArgument, "the volume capabilities are missing")
 	}
@@ -120,18 +143,24 @@ func (s *controllerServer) ValidateVolumeCapabilities(_ context.Context, r *csis
 		return &csispec.ValidateVolumeCapabilitiesResponse{Message: err.Error()}, nil
 	}
 	return &csispec.ValidateVolumeCapabilitiesResponse{Confirmed: &csispec.ValidateVolumeCapabilitiesResponse_Confirmed{
-		VolumeContext: r.GetVolumeContext(), VolumeCapabilities: r.GetVolumeCapabilities(), Parameters: r.GetParameters(),
+		VolumeContext:      r.GetVolumeContext(),
+		VolumeCapabilities: r.GetVolumeCapabilities(),
+		Parameters:         r.GetParameters(),
 	}}, nil
 }
 
-func (s *controllerServer) ControllerExpandVolume(_ context.Context, r *csispec.ControllerExpandVolumeRequest) (*csispec.ControllerExpandVolumeResponse, error) {
+func (s *controllerServer) ControllerExpandVolume(
+	_ context.Context,
+	r *csispec.ControllerExpandVolumeRequest,
+) (*csispec.ControllerExpandVolumeResponse, error) {
 	required := r.GetCapacityRange().GetRequiredBytes()
 	limit := r.GetCapacityRange().GetLimitBytes()
 	if required <= 0 {
 		return nil, status.Error(codes.InvalidArgument, "the capacity to grow to is missing")
 	}
 	if limit > 0 && required > limit {
-		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had", required, limit)
+		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had",
+			required, limit)
 	}
 	v, err := s.store.grow(r.GetVolumeId(), required, false)
 	if err != nil {

@@ -12,8 +12,8 @@ const DriverName = "local.csi.kubectl-mssql.io"
 
 // Parameters of a StorageClass.
 const (
-	// ParameterEnforced, if "true", gives each volume a file system of its own that can fill up. It is in the memory of the
-	// node that mounts it, so its pod must stay on that node, and the files count towards the pod's memory limit.
+	// ParameterEnforced, if "true", gives each volume a file system of its own that can fill up. It is in the memory of
+	// the node that mounts it, so its pod must stay on that node, and the files count towards the pod's memory limit.
 	ParameterEnforced = "enforced"
 	// ParameterRefusals is how many attempts to expand a volume fail before one succeeds.
 	ParameterRefusals = "refusals"

@@ -109,11 +109,17 @@ type registrationServer struct {
 
 func (s *registrationServer) GetInfo(context.Context, *registerapi.InfoRequest) (*registerapi.PluginInfo, error) {
 	return &registerapi.PluginInfo{
-		Type: registerapi.CSIPlugin, Name: DriverName, Endpoint: s.endpoint, SupportedVersions: []string{"1.0.0"},
+		Type:              registerapi.CSIPlugin,
+		Name:              DriverName,
+		Endpoint:          s.endpoint,
+		SupportedVersions: []string{"1.0.0"},
 	}, nil
 }
 
-func (s *registrationServer) NotifyRegistrationStatus(_ context.Context, r *registerapi.RegistrationStatus) (*registerapi.RegistrationStatusResponse, error) {
+func (s *registrationServer) NotifyRegistrationStatus(
+	_ context.Context,
+	r *registerapi.RegistrationStatus,
+) (*registerapi.RegistrationStatusResponse, error) {
 	if !r.GetPluginRegistered() {
 		fmt.Fprintln(os.Stderr, "the kubelet refused the driver:", r.GetError())
 	}

@@ -107,17 +107,27 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 	volumes := t.TempDir()
 	m := &fakeMounter{mounts: map[string]string{}}
 	controller := csispec.NewControllerClient(startDriver(t, Config{Volumes: volumes}, m))
-	node := csispec.NewNodeClient(startDriver(t, Config{Volumes: volumes, Node: "node1", RegistrationDir: t.TempDir()}, m))
+	node := csispec.NewNodeClient(startDriver(t, Config{
+		Volumes:         volumes,
+		Node:            "node1",
+		RegistrationDir: t.TempDir(),
+	}, m))
 	target := filepath.Join(t.TempDir(), "pod", "mount")
 
 	created, err := controller.CreateVolume(ctx, &csispec.CreateVolumeRequest{
-		Name: "pvc-1", CapacityRange: &csispec.CapacityRange{RequiredBytes: gib}, VolumeCapabilities: mountCapability(),
+		Name:               "pvc-1",
+		CapacityRange:      &csispec.CapacityRange{RequiredBytes: gib},
+		VolumeCapabilities: mountCapability(),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	id := created.GetVolume().GetVolumeId()
-	publish := &csispec.NodePublishVolumeRequest{VolumeId: id, TargetPath: target, VolumeCapability: mountCapability()[0]}
+	publish := &csispec.NodePublishVolumeRequest{
+		VolumeId:         id,
+		TargetPath:       target,
+		VolumeCapability: mountCapability()[0],
+	}
 	for range 2 {
 		if _, err := node.NodePublishVolume(ctx, publish); err != nil {
 			t.Fatal(err)
@@ -138,7 +148,8 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 		t.Errorf("capacity at first: got %d, want %d", got, gib)
 	}
 	grown, err := controller.ControllerExpandVolume(ctx, &csispec.ControllerExpandVolumeRequest{
-		VolumeId: id, CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
+		VolumeId:      id,
+		CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -150,7 +161,9 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 		t.Errorf("capacity before the node's step: got %d, want %d", got, gib)
 	}
 	if _, err := node.NodeExpandVolume(ctx, &csispec.NodeExpandVolumeRequest{
-		VolumeId: id, VolumePath: target, CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
+		VolumeId:      id,
+		VolumePath:    target,
+		CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -179,28 +192,58 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 	ctx := testContext(t)
 	controller := csispec.NewControllerClient(startDriver(t, Config{Volumes: t.TempDir()}, &fakeMounter{}))
 	if _, err := controller.CreateVolume(ctx, &csispec.CreateVolumeRequest{
-		Name: "there", CapacityRange: &csispec.CapacityRange{RequiredBytes: gib}, VolumeCapabilities: mountCapability(),
+		Name:               "there",
+		CapacityRange:      &csispec.CapacityRange{RequiredBytes: gib},
+		VolumeCapabilities: mountCapability(),
 	}); err != nil {
 		t.Fatal(err)
 	}
-	block := []*csispec.VolumeCapability{{AccessType: &csispec.VolumeCapability_Block{Block: &csispec.VolumeCapability_BlockVolume{}}}}
+	block := []*csispec.VolumeCapability{{
+		AccessType: &csispec.VolumeCapability_Block{Block: &csispec.VolumeCapability_BlockVolume{}},
+	}}
 	for _, tc := range []struct {
 		name string
 		req  *csispec.CreateVolumeRequest
 		want codes.Code
 	}{
-		{name: "a name that leaves the directory", req: &csispec.CreateVolumeRequest{Name: "../x", VolumeCapabilities: mountCapability()}, want: codes.InvalidArgument},
-		{name: "a block device", req: &csispec.CreateVolumeRequest{Name: "b", VolumeCapabilities: block}, want: codes.InvalidArgument},
+		{
+			name: "a name that leaves the directory",
+			req:  &csispec.CreateVolumeRequest{Name: "../x", VolumeCapabilities: mountCapability()},
+			want: codes.InvalidArgument,
+		},
+		{
+			name: "a block device",
+			req:  &csispec.CreateVolumeRequest{Name: "b", VolumeCapabilities: block},
+			want: codes.InvalidArgument,
+		},
 		{name: "no capability", req: &csispec.CreateVolumeRequest{Name: "c"}, want: codes.InvalidArgument},
-		{name: "less at most than at least", req: &csispec.CreateVolumeRequest{
-			Name: "d", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: 2, LimitBytes: 1},
-		}, want: codes.OutOfRange},
-		{name: "a name that is taken by a smaller volume", req: &csispec.CreateVolumeRequest{
-			Name: "there", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
-		}, want: codes.AlreadyExists},
-		{name: "the same volume again", req: &csispec.CreateVolumeRequest{
-			Name: "there", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: gib},
-		}, want: codes.OK},
+		{
+			name: "less at most than at least",
+			req: &csispec.CreateVolumeRequest{
+				Name:               "d",
+				VolumeCapabilities: mountCapability(),
+				CapacityRange:      &csispec.CapacityRange{RequiredBytes: 2, LimitBytes: 1},
+			},
+			want: codes.OutOfRange,
+		},
+		{
+			name: "a name that is taken by a smaller volume",
+			req: &csispec.CreateVolumeRequest{
+				Name:               "there",
+				VolumeCapabilities: mountCapability(),
+				CapacityRange:      &csispec.CapacityRange{RequiredBytes: 2 * gib},
+			},
+			want: codes.AlreadyExists,
+		},
+		{
+			name: "the same volume again",
+			req: &csispec.CreateVolumeRequest{
+				Name:               "there",
+				VolumeCapabilities: mountCapability(),
+				CapacityRange:      &csispec.CapacityRange{RequiredBytes: gib},
+			},
+			want: codes.OK,
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			_, err := controller.CreateVolume(ctx, tc.req)
@@ -210,7 +253,8 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 		})
 	}
 	_, err := controller.ControllerExpandVolume(ctx, &csispec.ControllerExpandVolumeRequest{
-		VolumeId: "missing", CapacityRange: &csispec.CapacityRange{RequiredBytes: gib},
+		VolumeId:      "missing",
+		CapacityRange: &csispec.CapacityRange{RequiredBytes: gib},
 	})
 	if got := status.Code(err); got != codes.NotFound {
 		t.Errorf("grow a missing volume: got %v, want %v", got, codes.NotFound)
@@ -224,9 +268,15 @@ func TestNode_DoesNotGrowBeyondTheController(t *testing.T) {
 	if _, err := (&store{dir: volumes}).create("v", gib, nil); err != nil {
 		t.Fatal(err)
 	}
-	node := csispec.NewNodeClient(startDriver(t, Config{Volumes: volumes, Node: "n", RegistrationDir: t.TempDir()}, &fakeMounter{}))
+	node := csispec.NewNodeClient(startDriver(t, Config{
+		Volumes:         volumes,
+		Node:            "n",
+		RegistrationDir: t.TempDir(),
+	}, &fakeMounter{}))
 	_, err := node.NodeExpandVolume(ctx, &csispec.NodeExpandVolumeRequest{
-		VolumeId: "v", VolumePath: "/x", CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
+		VolumeId:      "v",
+		VolumePath:    "/x",
+		CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
 	})
 	if got := status.Code(err); got != codes.OutOfRange {
 		t.Errorf("got %v, want %v", got, codes.OutOfRange)
@@ -276,7 +326,8 @@ func TestStore_RefusesAsManyExpansionsAsTheClassSays(t *testing.T) {
 		t.Fatal(err)
 	}
 	for attempt := range 3 {
-		if v, err := s.grow("v", 2*gib, false); errors.Is(err, errRefused) != (attempt < 2) || (v.CapacityBytes == gib) != (attempt < 2) {
+		if v, err := s.grow("v", 2*gib, false); errors.Is(err, errRefused) != (attempt < 2) ||
+			(v.CapacityBytes == gib) != (attempt < 2) {
 			t.Errorf("attempt %d: %+v, %v", attempt+1, v, err)
 		}
 	}

@@ -37,7 +37,10 @@ func (s *nodeServer) NodeGetInfo(context.Context, *csispec.NodeGetInfoRequest) (
 	return &csispec.NodeGetInfoResponse{NodeId: s.node}, nil
 }
 
-func (s *nodeServer) NodeGetCapabilities(context.Context, *csispec.NodeGetCapabilitiesRequest) (*csispec.NodeGetCapabilitiesResponse, error) {
+func (s *nodeServer) NodeGetCapabilities(
+	context.Context,
+	*csispec.NodeGetCapabilitiesRequest,
+) (*csispec.NodeGetCapabilitiesResponse, error) {
 	out := &csispec.NodeGetCapabilitiesResponse{}
 	for _, t := range []csispec.NodeServiceCapability_RPC_Type{
 		csispec.NodeServiceCapability_RPC_EXPAND_VOLUME,
@@ -51,7 +54,10 @@ func (s *nodeServer) NodeGetCapabilities(context.Context, *csispec.NodeGetCapabi
 	return out, nil
 }
 
-func (s *nodeServer) NodePublishVolume(ctx context.Context, r *csispec.NodePublishVolumeRequest) (*csispec.NodePublishVolumeResponse, error) {
+func (s *nodeServer) NodePublishVolume(
+	ctx context.Context,
+	r *csispec.NodePublishVolumeRequest,
+) (*csispec.NodePublishVolumeResponse, error) {
 	target := r.GetTargetPath()
 	if target == "" {
 		return nil, status.Error(codes.InvalidArgument, "the target path is missing")
@@ -85,7 +91,10 @@ func (s *nodeServer) NodePublishVolume(ctx context.Context, r *csispec.NodePubli
 	return &csispec.NodePublishVolumeResponse{}, nil
 }
 
-func (s *nodeServer) NodeUnpublishVolume(_ context.Context, r *csispec.NodeUnpublishVolumeRequest) (*csispec.NodeUnpublishVolumeResponse, error) {
+func (s *nodeServer) NodeUnpublishVolume(
+	_ context.Context,
+	r *csispec.NodeUnpublishVolumeRequest,
+) (*csispec.NodeUnpublishVolumeResponse, error) {
 	target := r.GetTargetPath()
 	if target == "" || r.GetVolumeId() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume id or the target path is missing")
@@ -100,7 +109,10 @@ func (s *nodeServer) NodeUnpublishVolume(_ context.Context, r *csispec.NodeUnpub
 	return &csispec.NodeUnpublishVolumeResponse{}, nil
 }
 
-func (s *nodeServer) NodeExpandVolume(_ context.Context, r *csispec.NodeExpandVolumeRequest) (*csispec.NodeExpandVolumeResponse, error) {
+func (s *nodeServer) NodeExpandVolume(
+	_ context.Context,
+	r *csispec.NodeExpandVolumeRequest,
+) (*csispec.NodeExpandVolumeResponse, error) {
 	v, err := s.store.get(r.GetVolumeId())
 	if err != nil {
 		return nil, volumeError(err)
@@ -113,7 +125,8 @@ func (s *nodeServer) NodeExpandVolume(_ context.Context, r *csispec.NodeExpandVo
 		size = v.CapacityBytes
 	}
 	if size > v.CapacityBytes {
-		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes, not %d: the controller has not grown it", v.ID, v.CapacityBytes, size)
+		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes, not %d: the controller has not grown it",
+			v.ID, v.CapacityBytes, size)
 	}
 	if v, err = s.store.grow(v.ID, size, true); err != nil {
 		return nil, volumeError(err)
@@ -135,7 +148,10 @@ func (s *nodeServer) enforce(v volume) error {
 	return nil
 }
 
-func (s *nodeServer) NodeGetVolumeStats(_ context.Context, r *csispec.NodeGetVolumeStatsRequest) (*csispec.NodeGetVolumeStatsResponse, error) {
+func (s *nodeServer) NodeGetVolumeStats(
+	_ context.Context,
+	r *csispec.NodeGetVolumeStatsRequest,
+) (*csispec.NodeGetVolumeStatsResponse, error) {
 	v, err := s.store.get(r.GetVolumeId())
 	if err != nil {
 		return nil, volumeError(err)
@@ -151,7 +167,12 @@ func (s *nodeServer) NodeGetVolumeStats(_ context.Context, r *csispec.NodeGetVol
 		return nil, status.Error(codes.Internal, err.Error())
 	}
 	return &csispec.NodeGetVolumeStatsResponse{Usage: []*csispec.VolumeUsage{
-		{Unit: csispec.VolumeUsage_BYTES, Total: v.NodeCapacityBytes, Used: used, Available: max(v.NodeCapacityBytes-used, 0)},
+		{
+			Unit:      csispec.VolumeUsage_BYTES,
+			Total:     v.NodeCapacityBytes,
+			Used:      used,
+			Available: max(v.NodeCapacityBytes-used, 0),
+		},
 		{Unit: csispec.VolumeUsage_INODES, Used: files},
 	}}, nil
 }

@@ -42,11 +42,14 @@ func newProvisionerFixture(t *testing.T, policy corev1.PersistentVolumeReclaimPo
 		},
 	)
 
-	return provisionerFixture{t: t, provisioner: provisioner{
-		core:    client.CoreV1(),
-		classes: client.StorageV1().StorageClasses(),
-		store:   &store{dir: t.TempDir()},
-	}}
+	return provisionerFixture{
+		t: t,
+		provisioner: provisioner{
+			core:    client.CoreV1(),
+			classes: client.StorageV1().StorageClasses(),
+			store:   &store{dir: t.TempDir()},
+		},
+	}
 }
 
 func (f provisionerFixture) must(err error) {
@@ -164,7 +167,9 @@ func TestProvisioner_LeavesTheClaimsOfOthersAlone(t *testing.T) {
 	t.Parallel()
 
 	f := newProvisionerFixture(t, corev1.PersistentVolumeReclaimDelete)
-	f.changeClaim(func(claim *corev1.PersistentVolumeClaim) { claim.Annotations[annotationProvisioner] = "example.com" })
+	f.changeClaim(func(claim *corev1.PersistentVolumeClaim) {
+		claim.Annotations[annotationProvisioner] = "example.com"
+	})
 	f.must(f.round())
 
 	if volumes := f.volumes(); len(volumes) > 0 {

@@ -95,7 +95,13 @@ func (s *store) create(id string, capacity int64, parameters map[string]string) 
 	if err := os.MkdirAll(s.dataPath(id), 0o755); err != nil {
 		return volume{}, fmt.Errorf("create volume %s: %w", id, err)
 	}
-	v = volume{ID: id, CapacityBytes: capacity, NodeCapacityBytes: capacity, Enforced: parameters[ParameterEnforced] == "true", Detach: parameters[ParameterDetach]}
+	v = volume{
+		ID:                id,
+		CapacityBytes:     capacity,
+		NodeCapacityBytes: capacity,
+		Enforced:          parameters[ParameterEnforced] == "true",
+		Detach:            parameters[ParameterDetach],
+	}
 	v.Refusals, _ = strconv.Atoi(parameters[ParameterRefusals]) // none without the parameter
 	return v, s.put(v)
 }

@@ -1,6 +1,6 @@
-// Package scenario turns a decision that a report has captured into a regression test of the failover rules, and reads such
-// a test back. The file has the format of the scenarios of pkg/sql/decide: the command "input" holds the snapshot, record,
-// policy and memory as JSON, and the expected output is the decision.
+// Package scenario turns a decision that a report has captured into a regression test of the failover rules, and reads
+// such a test back. The file has the format of the scenarios of pkg/sql/decide: the command "input" holds the snapshot,
+// record, policy and memory as JSON, and the expected output is the decision.
 package scenario
 
 import (
@@ -26,8 +26,8 @@ type Captured struct {
 	Input decide.Input
 }
 
-// document is the stored form of the input. Its keys stay stable when the code changes, and it leaves out what only tests
-// set.
+// document is the stored form of the input. Its keys stay stable when the code changes, and it leaves out
+// what only tests set.
 type document struct {
 	Now       time.Time    `json:"now"`
 	Clock     ag.Clock     `json:"clock"`
@@ -41,12 +41,31 @@ type document struct {
 }
 
 func toDocument(in decide.Input) document {
-	return document{Now: in.Now, Clock: in.Clock, Observer: in.Observer, Authority: in.Authority, Snapshot: in.Snapshot, Policy: in.Policy, Memory: in.Memory, Watch: in.Watch, Request: in.Request}
+	return document{
+		Now:       in.Now,
+		Clock:     in.Clock,
+		Observer:  in.Observer,
+		Authority: in.Authority,
+		Snapshot:  in.Snapshot,
+		Policy:    in.Policy,
+		Memory:    in.Memory,
+		Watch:     in.Watch,
+		Request:   in.Request,
+	}
 }
 
 func (d document) input() decide.Input {
-	return decide.Input{Now: d.Now, Clock: d.Clock, Observer: d.Observer, Authority: d.Authority, Snapshot: d.Snapshot,
-		Policy: d.Policy, Memory: d.Memory, Watch: d.Watch, Request: d.Request}
+	return decide.Input{
+		Now:       d.Now,
+		Clock:     d.Clock,
+		Observer:  d.Observer,
+		Authority: d.Authority,
+		Snapshot:  d.Snapshot,
+		Policy:    d.Policy,
+		Memory:    d.Memory,
+		Watch:     d.Watch,
+		Request:   d.Request,
+	}
 }
 
 // Format writes the file: the input, and the current decision for it.
@@ -86,8 +105,8 @@ func Decided(in decide.Input) string {
 	return b.String()
 }
 
-// ParseInput parses the JSON of the command "input". An unknown field is an error, so that a scenario cannot pass because
-// part of it was ignored.
+// ParseInput parses the JSON of the command "input". An unknown field is an error, so that a scenario cannot pass
+// because part of it was ignored.
 func ParseInput(text string) (decide.Input, error) {
 	var doc document
 	d := json.NewDecoder(strings.NewReader(text))

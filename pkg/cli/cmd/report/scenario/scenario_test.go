@@ -24,15 +24,43 @@ var now = time.Date(2026, 8, 22, 8, 15, 17, 0, time.UTC)
 func sample(change func(*decide.Input)) decide.Input {
 	in := decide.Input{Now: now, Observer: "look"}
 	in.Policy = ag.Policy{
-		Group: "sales", UID: "u1", External: true, AutoFailover: true, Threshold: 30 * time.Second, SwitchoverMax: time.Minute, K: -1, RelaxAfter: 15 * time.Second, Initialized: true,
-		Timing: ag.Timing{Renew: 2 * time.Second, Call: 1500 * time.Millisecond, A: 5500 * time.Millisecond, Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond},
+		Group:         "sales",
+		UID:           "u1",
+		External:      true,
+		AutoFailover:  true,
+		Threshold:     30 * time.Second,
+		SwitchoverMax: time.Minute,
+		K:             -1,
+		RelaxAfter:    15 * time.Second,
+		Initialized:   true,
+		Timing: ag.Timing{
+			Renew: 2 * time.Second,
+			Call:  1500 * time.Millisecond,
+			A:     5500 * time.Millisecond,
+			Q:     2 * time.Second,
+			L:     15 * time.Second,
+			M:     1500 * time.Millisecond,
+		},
 	}
 	in.Memory = ag.Memory{Initialized: true}
-	in.Authority = ag.Authority{Exists: true, Version: "100", AGUID: "u1", Epoch: 3, LastPrimary: "sales-0", GroupID: "g1", Renewals: "2026-08-22T08:15:16.000000Z",
-		Rule: ag.CommitRule{K: 1, Number: 2}}
+	in.Authority = ag.Authority{
+		Exists:      true,
+		Version:     "100",
+		AGUID:       "u1",
+		Epoch:       3,
+		LastPrimary: "sales-0",
+		GroupID:     "g1",
+		Renewals:    "2026-08-22T08:15:16.000000Z",
+		Rule:        ag.CommitRule{K: 1, Number: 2},
+	}
 	for i := range 3 {
 		name := fmt.Sprintf("sales-%d", i)
-		in.Policy.Replicas = append(in.Policy.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true})
+		in.Policy.Replicas = append(in.Policy.Replicas, ag.ReplicaPolicy{
+			Name:    name,
+			Ordinal: i,
+			Mode:    ag.ModeSynchronous,
+			Auto:    true,
+		})
 		in.Authority.Rule.Set = append(in.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "pvc-" + name})
 		role := ag.RoleSecondary
 		if i == 0 {
@@ -40,18 +68,64 @@ func sample(change func(*decide.Input)) decide.Input {
 		}
 		container := ag.Container{ID: "containerd://" + name, Running: true, StartedAt: now.Add(-time.Hour)}
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, ag.Replica{
-			Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true,
-			Pod:     ag.Pod{Exists: true, UID: "pod-" + name, IP: "10.0.0.1", Node: "node", NodeReady: true, Ready: true, RoleLabel: role, PVCUID: "pvc-" + name, Container: container},
-			Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "n", PodUID: "pod-" + name, HasVolumeLock: true, HighestEpoch: 3, HighestRule: 2, LastFailsafeAgo: -1, Server: "running"},
-			Local: ag.Local{Reach: ag.ReachOK, ServerName: name, Role: role, GroupID: "g1", ReplicaID: name, Sequence: 4294967300, RequiredToCommit: 1, LeaseEnabled: true, External: true, HADR: true,
-				Databases: []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true, FailoverReady: true, HardenedLSN: "41000000119002"}}},
+			Name:    name,
+			Ordinal: i,
+			Mode:    ag.ModeSynchronous,
+			Auto:    true,
+			Pod: ag.Pod{
+				Exists:    true,
+				UID:       "pod-" + name,
+				IP:        "10.0.0.1",
+				Node:      "node",
+				NodeReady: true,
+				Ready:     true,
+				RoleLabel: role,
+				PVCUID:    "pvc-" + name,
+				Container: container,
+			},
+			Manager: ag.Manager{
+				Reach:           ag.ReachOK,
+				Nonce:           "n",
+				PodUID:          "pod-" + name,
+				HasVolumeLock:   true,
+				HighestEpoch:    3,
+				HighestRule:     2,
+				LastFailsafeAgo: -1,
+				Server:          "running",
+			},
+			Local: ag.Local{
+				Reach:            ag.ReachOK,
+				ServerName:       name,
+				Role:             role,
+				GroupID:          "g1",
+				ReplicaID:        name,
+				Sequence:         4294967300,
+				RequiredToCommit: 1,
+				LeaseEnabled:     true,
+				External:         true,
+				HADR:             true,
+				Databases: []ag.Database{{
+					Name:          "orders",
+					State:         ag.DatabaseOnline,
+					Sync:          ag.SyncSynchronized,
+					Joined:        true,
+					FailoverReady: true,
+					HardenedLSN:   "41000000119002",
+				}},
+			},
 		})
 	}
 	for i := 1; i < 3; i++ {
 		r := &in.Snapshot.Replicas[i]
 		r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Health: "HEALTHY", Databases: r.Local.Databases}
 	}
-	in.Authority.Holder = ag.Run{Replica: "sales-0", PodUID: "pod-sales-0", Nonce: "n", ContainerID: "containerd://sales-0", Node: "node"}
+	in.Authority.Holder = ag.Run{
+		Replica:     "sales-0",
+		PodUID:      "pod-sales-0",
+		Nonce:       "n",
+		ContainerID: "containerd://sales-0",
+		Node:        "node",
+	}
 	in.Snapshot.ObservedAt = now
 	if change != nil {
 		change(&in)
@@ -62,14 +136,23 @@ func sample(change func(*decide.Input)) decide.Input {
 func samples() map[string]Captured {
 	return map[string]Captured{
 		"healthy": {Title: "Three replicas, all well", Input: sample(nil)},
-		"primary-ended": {Title: "The primary's container has ended, and two secondaries answer\nwith a text that holds ---- and a quote \"", Input: sample(func(in *decide.Input) {
-			r := &in.Snapshot.Replicas[0]
-			r.Pod.Ready = false
-			r.Pod.Container = ag.Container{Restarts: 1, TerminatedID: "containerd://sales-0", TerminatedReason: "Error\n\n----\nmore", ExitCode: 137}
-			in.Snapshot.Replicas[1].Remote, in.Snapshot.Replicas[2].Remote = nil, nil
-			r.Manager = ag.Manager{Reach: ag.ReachRefused, Error: "connection refused"}
-			r.Local = ag.Local{Reach: ag.ReachRefused}
-		})},
+		"primary-ended": {
+			Title: "The primary's container has ended, and two secondaries answer\n" +
+				"with a text that holds ---- and a quote \"",
+			Input: sample(func(in *decide.Input) {
+				r := &in.Snapshot.Replicas[0]
+				r.Pod.Ready = false
+				r.Pod.Container = ag.Container{
+					Restarts:         1,
+					TerminatedID:     "containerd://sales-0",
+					TerminatedReason: "Error\n\n----\nmore",
+					ExitCode:         137,
+				}
+				in.Snapshot.Replicas[1].Remote, in.Snapshot.Replicas[2].Remote = nil, nil
+				r.Manager = ag.Manager{Reach: ag.ReachRefused, Error: "connection refused"}
+				r.Local = ag.Local{Reach: ag.ReachRefused}
+			}),
+		},
 	}
 }
 

@@ -1,5 +1,5 @@
-// Package input holds the files of a script so that they can be read twice, once to check them and once to send them, without
-// keeping them in memory. The second reading delivers only bytes that the first one has seen.
+// Package input holds the files of a script so that they can be read twice, once to check them and once to send them,
+// without keeping them in memory. The second reading delivers only bytes that the first one has seen.
 package input
 
 import (
@@ -37,7 +37,8 @@ type file struct {
 	sums []uint64
 }
 
-// New returns an empty set of files, which have the named encoding unless their mark says otherwise. The caller closes it.
+// New returns an empty set of files, which have the named encoding unless their mark says otherwise. The
+// caller closes it.
 func New(ctx context.Context, encoding string) *Files {
 	return &Files{ctx: ctx, encoding: encoding, files: map[string]*file{}}
 }
@@ -75,8 +76,8 @@ func (f *Files) Keep(name string, r io.Reader) (sqlcmd.Source, error) {
 	return f.source(name, kept), nil
 }
 
-// Include finds the file of :r as sqlcmd does, from the working directory, or else beside the script that names it. Scripts
-// from Windows have backslashes.
+// Include finds the file of :r as sqlcmd does, from the working directory, or else beside the script that names it.
+// Scripts from Windows have backslashes.
 func (f *Files) Include(name, from string) (sqlcmd.Source, error) {
 	for _, n := range []string{name, strings.ReplaceAll(name, `\`, "/")} {
 		for _, path := range []string{n, filepath.Join(filepath.Dir(from), n)} {
@@ -109,23 +110,31 @@ func (f *Files) Close() {
 }
 
 func (f *Files) source(name string, file *file) sqlcmd.Source {
-	return sqlcmd.Source{Path: name, Lines: func(yield func(string, error) bool) {
-		r, err := file.open()
-		if err != nil {
-			yield("", fmt.Errorf("read the script: %w", err))
-			return
-		}
-		defer r.Close()
-		textfile.Lines(name, &verifier{ctx: f.ctx, from: r, file: file, block: make([]byte, blockSize)}, f.encoding)(yield)
-	}}
+	return sqlcmd.Source{
+		Path: name,
+		Lines: func(yield func(string, error) bool) {
+			r, err := file.open()
+			if err != nil {
+				yield("", fmt.Errorf("read the script: %w", err))
+				return
+			}
+			defer r.Close()
+			textfile.Lines(name, &verifier{
+				ctx:   f.ctx,
+				from:  r,
+				file:  file,
+				block: make([]byte, blockSize),
+			}, f.encoding)(yield)
+		},
+	}
 }
 
 const blockSize = 64 << 10
 
 var seed = maphash.MakeSeed()
 
-// verifier notes the sum of each block of a file, and delivers a block that it has seen before only with the same sum. The
-// last block is short or empty, so a file that has grown differs too.
+// verifier notes the sum of each block of a file, and delivers a block that it has seen before only with the same sum.
+// The last block is short or empty, so a file that has grown differs too.
 type verifier struct {
 	ctx         context.Context
 	from        io.Reader

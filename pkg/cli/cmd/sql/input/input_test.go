@@ -27,7 +27,11 @@ func read(s sqlcmd.Source) (string, error) {
 func TestFiles_DeliverNothingThatWasNotChecked(t *testing.T) {
 	t.Parallel()
 	was := strings.Repeat("PRINT 1\n", 2*blockSize/8)
-	for name, is := range map[string]string{"changed": was[:len(was)-2] + "2\n", "longer": was + "PRINT 2\n", "shorter": was[:blockSize]} {
+	for name, is := range map[string]string{
+		"changed": was[:len(was)-2] + "2\n",
+		"longer":  was + "PRINT 2\n",
+		"shorter": was[:blockSize],
+	} {
 		path := filepath.Join(t.TempDir(), "s.sql")
 		if err := os.WriteFile(path, []byte(was), 0o600); err != nil {
 			t.Fatal(err)

@@ -13,8 +13,8 @@ import (
 // inMemory is the largest stream that needs no temporary file.
 const inMemory = 4 << 20
 
-// spool is a copy of a stream. Only its owner can read its temporary file. Except on Windows the file has no name, so that
-// it also disappears with a process that is killed.
+// spool is a copy of a stream. Only its owner can read its temporary file. Except on Windows the file has no name, so
+// that it also disappears with a process that is killed.
 type spool struct {
 	mu      sync.Mutex // an interrupted copy may still write
 	memory  []byte
@@ -24,7 +24,8 @@ type spool struct {
 	removed bool
 }
 
-// copyOf reads a stream to its end. Opening and reading cannot be interrupted, so they are left behind when the context ends.
+// copyOf reads a stream to its end. Opening and reading cannot be interrupted, so they are left behind
+// when the context ends.
 func (f *Files) copyOf(name string, open func() (io.ReadCloser, error)) (*file, error) {
 	s := &spool{}
 	f.spools = append(f.spools, s)
@@ -60,7 +61,8 @@ func (s *spool) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	if err := s.writeFile(p); err != nil {
-		return 0, fmt.Errorf("a stream above %s needs space in the temporary directory: %w", humanize.Size(inMemory), err)
+		return 0, fmt.Errorf("a stream above %s needs space in the temporary directory: %w",
+			humanize.Size(inMemory), err)
 	}
 	return len(p), nil
 }

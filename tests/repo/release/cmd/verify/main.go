@@ -127,7 +127,9 @@ func contents(name string) error {
 	if strings.HasSuffix(name, ".zip") {
 		program += ".exe"
 	}
-	for _, want := range []string{program, "LICENSE", "man/kubectl-mssql.1", "completions/_kubectl-mssql", "completions/kubectl_complete-mssql"} {
+	for _, want := range []string{
+		program, "LICENSE", "man/kubectl-mssql.1", "completions/_kubectl-mssql", "completions/kubectl_complete-mssql",
+	} {
 		if !slices.Contains(files, want) {
 			return fmt.Errorf("%s lacks %s", filepath.Base(name), want)
 		}

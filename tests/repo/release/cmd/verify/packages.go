@@ -23,7 +23,8 @@ func packaged(name string) error {
 		return fmt.Errorf("%s: %w", filepath.Base(name), err)
 	}
 	for _, want := range []string{
-		"usr/bin/kubectl-mssql", "usr/bin/kubectl_complete-mssql", "usr/share/doc/kubectl-mssql/copyright", "usr/share/man/man1/kubectl-mssql.1",
+		"usr/bin/kubectl-mssql", "usr/bin/kubectl_complete-mssql", "usr/share/doc/kubectl-mssql/copyright",
+		"usr/share/man/man1/kubectl-mssql.1",
 		"usr/share/bash-completion/completions/kubectl-mssql", "usr/share/zsh/vendor-completions/_kubectl-mssql",
 		"usr/share/fish/vendor_completions.d/kubectl-mssql.fish",
 	} {

@@ -22,7 +22,8 @@ func main() {
 	flag.StringVar(&c.Volumes, "volumes", "", "directory of the volumes")
 	flag.StringVar(&c.Socket, "socket", "", "CSI socket to serve")
 	flag.StringVar(&c.Node, "node", "", "node's name; empty for the controller service")
-	flag.StringVar(&c.RegistrationDir, "registration-dir", "/var/lib/kubelet/plugins_registry", "the kubelet's plugin registry")
+	flag.StringVar(&c.RegistrationDir, "registration-dir", "/var/lib/kubelet/plugins_registry",
+		"the kubelet's plugin registry")
 	kubeconfig := flag.String("provision-with", "", "kubeconfig with which to do the work of the sidecars")
 	flag.Parse()
 	c.Version = "test"

@@ -49,7 +49,10 @@ func (p *probe) run(ctx context.Context) error {
 	go p.receive(packets)
 	mux := http.NewServeMux()
 	for path, f := range map[string]func(*http.Request) (string, error){
-		"/file": p.file, "/lookup": lookup, "/get": get, "/send": send,
+		"/file":   p.file,
+		"/lookup": lookup,
+		"/get":    get,
+		"/send":   send,
 		"/seen": func(*http.Request) (string, error) {
 			p.mu.Lock()
 			defer p.mu.Unlock()

@@ -1,5 +1,7 @@
-// Command trap runs a command in an environment whose kubeconfig, proxy and cloud credentials all lead to a listener on loopback.
-// It fails if anything connects there: a test that does would use the cluster, the proxy or the account of whoever runs it.
+// Command trap runs a command in an environment whose kubeconfig, proxy and cloud credentials all lead to
+// a listener on loopback.
+// It fails if anything connects there: a test that does would use the cluster, the proxy or the account
+// of whoever runs it.
 package main
 
 import (
@@ -36,7 +38,8 @@ func run(args []string, out, errOut io.Writer) error {
 		mu.Lock()
 		defer mu.Unlock()
 		caught[fmt.Sprintf("%s %s%s by %q", r.Method, r.Host, r.URL.Path, r.UserAgent())]++
-		http.Error(w, "a test has used the kubeconfig, the proxy or the cloud credentials of its environment", http.StatusForbidden)
+		http.Error(w, "a test has used the kubeconfig, the proxy or the cloud credentials of its environment",
+			http.StatusForbidden)
 	}))
 	defer trap.Close()
 	dir, err := os.MkdirTemp("", "trap-")
@@ -56,7 +59,8 @@ func run(args []string, out, errOut io.Writer) error {
 	mu.Lock()
 	defer mu.Unlock()
 	for _, request := range slices.Sorted(maps.Keys(caught)) {
-		err = errors.Join(err, fmt.Errorf("the environment's kubeconfig, proxy or cloud credentials were used %d times for %s; see tests/support/isolate", caught[request], request))
+		err = errors.Join(err, fmt.Errorf("the environment's kubeconfig, proxy or cloud credentials were used %d "+
+			"times for %s; see tests/support/isolate", caught[request], request))
 	}
 	return err
 }
@@ -64,17 +68,30 @@ func run(args []string, out, errOut io.Writer) error {
 // environment returns the variables that lead to the trap.
 func environment(dir, trap string) ([]string, error) {
 	kubeconfig := filepath.Join(dir, "kubeconfig")
-	text := fmt.Sprintf("{apiVersion: v1, kind: Config, current-context: trap, contexts: [{name: trap, context: {cluster: trap, namespace: trap}}], "+
+	text := fmt.Sprintf("{apiVersion: v1, kind: Config, current-context: trap, contexts: [{name: trap, context: "+
+		"{cluster: trap, namespace: trap}}], "+
 		"clusters: [{name: trap, cluster: {server: %q}}]}", trap)
 	env := []string{
 		"KUBECONFIG=" + kubeconfig,
-		"AWS_ACCESS_KEY_ID=trap", "AWS_SECRET_ACCESS_KEY=trap", "AWS_ENDPOINT_URL=" + trap, "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + trap,
+		"AWS_ACCESS_KEY_ID=trap",
+		"AWS_SECRET_ACCESS_KEY=trap",
+		"AWS_ENDPOINT_URL=" + trap,
+		"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + trap,
 		"AZURE_TENANT_ID=trap", "AZURE_CLIENT_ID=trap", "AZURE_CLIENT_SECRET=trap", "AZURE_AUTHORITY_HOST=" + trap,
-		"GOOGLE_APPLICATION_CREDENTIALS=" + filepath.Join(dir, "missing.json"), "GCE_METADATA_HOST=" + trap[len("http://"):],
+		"GOOGLE_APPLICATION_CREDENTIALS=" + filepath.Join(dir, "missing.json"),
+		"GCE_METADATA_HOST=" + trap[len("http://"):],
 	}
 	// A machine that needs a proxy for its downloads keeps it.
 	if os.Getenv("HTTPS_PROXY") == "" && os.Getenv("https_proxy") == "" {
-		env = append(env, "HTTP_PROXY="+trap, "HTTPS_PROXY="+trap, "NO_PROXY="+downloads, "http_proxy="+trap, "https_proxy="+trap, "no_proxy="+downloads)
+		env = append(
+			env,
+			"HTTP_PROXY="+trap,
+			"HTTPS_PROXY="+trap,
+			"NO_PROXY="+downloads,
+			"http_proxy="+trap,
+			"https_proxy="+trap,
+			"no_proxy="+downloads,
+		)
 	}
 	return env, os.WriteFile(kubeconfig, []byte(text), 0o600)
 }

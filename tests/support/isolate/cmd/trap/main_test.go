@@ -28,7 +28,8 @@ func TestMain(m *testing.M) {
 
 func TestRun_FailsWhenACommandUsesTheEnvironmentsCluster(t *testing.T) {
 	t.Parallel()
-	if err := run([]string{"env", asCareless + "=1", os.Args[0]}, io.Discard, io.Discard); err == nil || !strings.Contains(err.Error(), "/version") {
+	if err := run([]string{"env", asCareless + "=1", os.Args[0]}, io.Discard, io.Discard); err == nil ||
+		!strings.Contains(err.Error(), "/version") {
 		t.Errorf("a careless command: %v", err)
 	}
 	if err := run([]string{"true"}, io.Discard, io.Discard); err != nil {

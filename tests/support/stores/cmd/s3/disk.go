@@ -58,30 +58,40 @@ func (d *disk) ListBuckets() ([]gofakes3.BucketInfo, error) {
 }
 
 // ListBucket answers with one page of any length.
-func (d *disk) ListBucket(_ string, prefix *gofakes3.Prefix, page gofakes3.ListBucketPage) (*gofakes3.ObjectList, error) {
+func (d *disk) ListBucket(
+	_ string,
+	prefix *gofakes3.Prefix,
+	page gofakes3.ListBucketPage,
+) (*gofakes3.ObjectList, error) {
 	list := gofakes3.NewObjectList()
-	err := fs.WalkDir(os.DirFS(d.objects), path.Dir(prefix.Prefix+"x"), func(key string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
+	err := fs.WalkDir(os.DirFS(d.objects), path.Dir(prefix.Prefix+"x"),
+		func(key string, e fs.DirEntry, err error) error {
+			if err != nil || e.IsDir() {
+				return ignoreAbsent(err)
+			}
+			rest, ok := strings.CutPrefix(key, prefix.Prefix)
+			if !ok || key <= page.Marker {
+				return nil
+			}
+			if name, _, ok := strings.Cut(rest, prefix.Delimiter); ok && prefix.Delimiter != "" {
+				list.AddPrefix(prefix.Prefix + name + prefix.Delimiter)
+				return nil
+			}
+			info, err := e.Info()
+			if err == nil {
+				list.Add(&gofakes3.Content{
+					Key:          key,
+					Size:         info.Size(),
+					LastModified: gofakes3.NewContentTime(info.ModTime().UTC()),
+					ETag:         gofakes3.FormatETag(version(info)),
+				})
+			}
 			return ignoreAbsent(err)
-		}
-		rest, ok := strings.CutPrefix(key, prefix.Prefix)
-		if !ok || key <= page.Marker {
-			return nil
-		}
-		if name, _, ok := strings.Cut(rest, prefix.Delimiter); ok && prefix.Delimiter != "" {
-			list.AddPrefix(prefix.Prefix + name + prefix.Delimiter)
-			return nil
-		}
-		info, err := e.Info()
-		if err == nil {
-			list.Add(&gofakes3.Content{
-				Key: key, Size: info.Size(), LastModified: gofakes3.NewContentTime(info.ModTime().UTC()), ETag: gofakes3.FormatETag(version(info)),
-			})
-		}
-		return ignoreAbsent(err)
-	})
+		})
 	slices.SortFunc(list.Contents, func(a, b *gofakes3.Content) int { return strings.Compare(a.Key, b.Key) })
-	slices.SortFunc(list.CommonPrefixes, func(a, b gofakes3.CommonPrefix) int { return strings.Compare(a.Prefix, b.Prefix) })
+	slices.SortFunc(list.CommonPrefixes, func(a, b gofakes3.CommonPrefix) int {
+		return strings.Compare(a.Prefix, b.Prefix)
+	})
 	return list, err
 }
 
@@ -108,7 +118,9 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 		return nil, err
 	}
 	o := &gofakes3.Object{
-		Name: key, Size: info.Size(), Hash: version(info),
+		Name:     key,
+		Size:     info.Size(),
+		Hash:     version(info),
 		Metadata: map[string]string{"Last-Modified": info.ModTime().UTC().Format(http.TimeFormat)},
 	}
 	if o.Range, err = wanted.Range(o.Size); err != nil {
@@ -125,7 +137,13 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 	return o, err
 }
 
-func (d *disk) PutObject(_, key string, _ map[string]string, from io.Reader, _ int64, c *gofakes3.PutConditions) (gofakes3.PutObjectResult, error) {
+func (d *disk) PutObject(
+	_, key string,
+	_ map[string]string,
+	from io.Reader,
+	_ int64,
+	c *gofakes3.PutConditions,
+) (gofakes3.PutObjectResult, error) {
 	file, err := d.file(key)
 	if c != nil {
 		err = gofakes3.ErrNotImplemented

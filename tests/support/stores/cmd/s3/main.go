@@ -1,5 +1,6 @@
-// Command s3 is the S3 server of the demo and of the end-to-end tests: one bucket in a directory, one key. It needs nothing
-// but Go. It is not for real backups: it has one copy of each object, and it does not check signatures of bodies.
+// Command s3 is the S3 server of the demo and of the end-to-end tests: one bucket in a directory, one
+// key. It needs nothing but Go. It is not for real backups: it has one copy of each object, and it does
+// not check signatures of bodies.
 package main
 
 import (

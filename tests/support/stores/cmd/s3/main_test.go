@@ -27,7 +27,9 @@ func start(t *testing.T, dir, bucket, keyID, secret string) store.Store {
 }
 
 func TestConformance(t *testing.T) {
-	storetest.Conformance(t, 16<<20+1, func(t *testing.T) store.Store { return start(t, t.TempDir(), "backups", "id", "se/cr+et") })
+	storetest.Conformance(t, 16<<20+1, func(t *testing.T) store.Store {
+		return start(t, t.TempDir(), "backups", "id", "se/cr+et")
+	})
 }
 
 func TestObjectsSurviveARestartAndNeedTheKey(t *testing.T) {

@@ -16,7 +16,11 @@ var _ gofakes3.MultipartBackend = (*disk)(nil)
 
 func (d *disk) CreateMultipartUpload(_, key string, _ map[string]string) (gofakes3.UploadID, error) {
 	id := gofakes3.UploadID(rand.Text())
-	d.uploads.Store(id, gofakes3.ListMultipartUploadItem{Key: key, UploadID: id, Initiated: gofakes3.NewContentTime(time.Now().UTC())})
+	d.uploads.Store(id, gofakes3.ListMultipartUploadItem{
+		Key:       key,
+		UploadID:  id,
+		Initiated: gofakes3.NewContentTime(time.Now().UTC()),
+	})
 	return id, nil
 }
 
@@ -36,7 +40,11 @@ func (d *disk) UploadPart(_, _ string, id gofakes3.UploadID, number int, _ int64
 	return fmt.Sprintf(`"%d"`, number), d.write(filepath.Join(dir, fmt.Sprint(number)), from)
 }
 
-func (d *disk) CompleteMultipartUpload(bucket, key string, id gofakes3.UploadID, r *gofakes3.CompleteMultipartUploadRequest) (gofakes3.VersionID, string, error) {
+func (d *disk) CompleteMultipartUpload(
+	bucket, key string,
+	id gofakes3.UploadID,
+	r *gofakes3.CompleteMultipartUploadRequest,
+) (gofakes3.VersionID, string, error) {
 	dir, err := d.parts(id)
 	if err != nil {
 		return "", "", err
@@ -65,7 +73,12 @@ func (d *disk) AbortMultipartUpload(_, _ string, id gofakes3.UploadID) error {
 	return os.RemoveAll(dir)
 }
 
-func (d *disk) ListMultipartUploads(bucket string, _ *gofakes3.UploadListMarker, prefix gofakes3.Prefix, _ int64) (*gofakes3.ListMultipartUploadsResult, error) {
+func (d *disk) ListMultipartUploads(
+	bucket string,
+	_ *gofakes3.UploadListMarker,
+	prefix gofakes3.Prefix,
+	_ int64,
+) (*gofakes3.ListMultipartUploadsResult, error) {
 	list := &gofakes3.ListMultipartUploadsResult{Bucket: bucket}
 	for _, v := range d.uploads.Range {
 		if u := v.(gofakes3.ListMultipartUploadItem); strings.HasPrefix(u.Key, prefix.Prefix) {
@@ -75,6 +88,11 @@ func (d *disk) ListMultipartUploads(bucket string, _ *gofakes3.UploadListMarker,
 	return list, nil
 }
 
-func (*disk) ListParts(_, _ string, _ gofakes3.UploadID, _ int, _ int64) (*gofakes3.ListMultipartUploadPartsResult, error) {
+func (*disk) ListParts(
+	_, _ string,
+	_ gofakes3.UploadID,
+	_ int,
+	_ int64,
+) (*gofakes3.ListMultipartUploadPartsResult, error) {
 	return nil, gofakes3.ErrNotImplemented
 }

@@ -11,7 +11,9 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
-var authorization = regexp.MustCompile(`^AWS4-HMAC-SHA256 Credential=([^/]+)/([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)$`)
+var authorization = regexp.MustCompile(
+	`^AWS4-HMAC-SHA256 Credential=([^/]+)/([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)$`,
+)
 
 // authorized checks signature version 4, which gofakes3 does not, so that a wrong key fails as it does at a real store.
 func authorized(keyID, secret string, next http.Handler) http.Handler {
@@ -44,7 +46,9 @@ func signature(r *http.Request, secret, scope, signed string) []byte {
 		lines = append(lines, name+":"+strings.Join(strings.Fields(value), " "))
 	}
 	request := strings.Join(append(lines, "", signed, r.Header.Get("X-Amz-Content-Sha256")), "\n")
-	text := fmt.Sprintf("AWS4-HMAC-SHA256\n%s\n%s\n%x", r.Header.Get("X-Amz-Date"), scope, sha256.Sum256([]byte(request)))
+	text := fmt.Sprintf(
+		"AWS4-HMAC-SHA256\n%s\n%s\n%x", r.Header.Get("X-Amz-Date"), scope, sha256.Sum256([]byte(request)),
+	)
 	key := []byte("AWS4" + secret)
 	for _, step := range append(strings.Split(scope, "/"), text) {
 		mac := hmac.New(sha256.New, key)
